@@ -179,6 +179,28 @@ public actor State: ReplicationContract {
   }
 }
 
+/// Three puzzles, in which you play the network against servers that lack one rule.
+extension State {
+  /// Returns moves that overwrite a committed entry if servers vote for any log.
+  public static func anyLogPuzzle() -> [PuzzleMove] {
+    // TODO: 4.12 List your moves, such as `[.elect(1, asking: 2), .write(to: 1)]`, and add one at a
+    // time.
+    return []
+  }
+
+  /// Returns moves that overwrite a committed entry if voters compare only the logs' lengths.
+  public static func longerLogPuzzle() -> [PuzzleMove] {
+    // TODO: 4.12 Start again from empty logs. This time, the voter rejects a shorter log.
+    return []
+  }
+
+  /// Returns moves that overwrite a committed entry if leaders count copies of old terms' entries.
+  public static func oldTermPuzzle() -> [PuzzleMove] {
+    // TODO: 4.12 Start again from empty logs. These voters follow the whole election restriction.
+    return []
+  }
+}
+
 /// The replicated key-value store.
 public struct KeyValueStore: StateMachine {
   /// The current value of each key.

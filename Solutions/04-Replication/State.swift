@@ -230,6 +230,49 @@ public actor State: ReplicationContract {
   }
 }
 
+/// Three puzzles, in which you play the network against servers that lack one rule.
+extension State {
+  /// Returns moves that overwrite a committed entry if servers vote for any log.
+  public static func anyLogPuzzle() -> [PuzzleMove] {
+    return [
+      .elect(1, asking: 2),
+      .write(to: 1),
+      .replicate(from: 1, to: 2),
+      .elect(3, asking: 2),
+      .write(to: 3),
+      .replicate(from: 3, to: 2),
+    ]
+  }
+
+  /// Returns moves that overwrite a committed entry if voters compare only the logs' lengths.
+  public static func longerLogPuzzle() -> [PuzzleMove] {
+    return [
+      .elect(1, asking: 2),
+      .write(to: 1),
+      .write(to: 1),
+      .elect(3, asking: 2),
+      .write(to: 3),
+      .replicate(from: 3, to: 2),
+      .elect(1, asking: 2),
+      .replicate(from: 1, to: 2),
+    ]
+  }
+
+  /// Returns moves that overwrite a committed entry if leaders count copies of old terms' entries.
+  public static func oldTermPuzzle() -> [PuzzleMove] {
+    return [
+      .elect(1, asking: 2),
+      .write(to: 1),
+      .elect(3, asking: 2),
+      .write(to: 3),
+      .elect(1, asking: 2),
+      .replicate(from: 1, to: 2),
+      .elect(3, asking: 2),
+      .replicate(from: 3, to: 2),
+    ]
+  }
+}
+
 /// The replicated key-value store.
 public struct KeyValueStore: StateMachine {
   /// The current value of each key.

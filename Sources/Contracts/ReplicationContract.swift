@@ -39,6 +39,22 @@ public protocol ReplicationContract: ServerContract {
 
   /// Returns whether `serve` handles reads without appending to the log.
   static func usesReadIndex() -> Bool
+
+  // MARK: Puzzles (step 4.12)
+
+  /// Returns moves that overwrite a committed entry if servers vote for any log.
+  static func anyLogPuzzle() -> [PuzzleMove]
+  /// Returns moves that overwrite a committed entry if voters compare only the logs' lengths.
+  static func longerLogPuzzle() -> [PuzzleMove]
+  /// Returns moves that overwrite a committed entry if leaders count copies of old terms' entries.
+  static func oldTermPuzzle() -> [PuzzleMove]
+}
+
+// The chapters that build on this one have no puzzles.
+extension ReplicationContract {
+  public static func anyLogPuzzle() -> [PuzzleMove] { [] }
+  public static func longerLogPuzzle() -> [PuzzleMove] { [] }
+  public static func oldTermPuzzle() -> [PuzzleMove] { [] }
 }
 
 extension ReplicationContract {

@@ -196,4 +196,12 @@ import Testing
 
     #expect(reply.conflict == AppendEntries.ConflictHint(term: 2, firstIndex: 3))
   }
+
+  @Test(.grades("4.12"))
+  func `4.12 Breaking Raft`() {
+    var writtenTo: Set<ServerID> = []
+    for case .write(let server) in state.anyLogPuzzle() { writtenTo.insert(server) }
+
+    #expect(writtenTo.count >= 2, "It takes a second leader's entry to overwrite the first one's.")
+  }
 }

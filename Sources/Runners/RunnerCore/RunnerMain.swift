@@ -83,6 +83,14 @@ extension RunnerMain {
       RunLog.start(.simulating)
       return try (grader as? any SimulationProvider.Type)?.simulate(options)
     case .pace: return try (grader as? any BenchmarkProvider.Type)?.benchmark(options)
+    case .puzzles:
+      guard let provider = grader as? any PuzzleProvider.Type, let path = options[.report] else {
+        return nil
+      }
+      try provider.playPuzzles { report in
+        try JSONEncoder().encode(report).write(to: URL(fileURLWithPath: path), options: .atomic)
+      }
+      return .lines([])
     case .judge:
       guard let checker = grader as? any HistoryChecker.Type else { return nil }
       let data = try Data(contentsOf: URL(fileURLWithPath: options[.history] ?? ""))

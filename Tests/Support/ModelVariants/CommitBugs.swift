@@ -7,14 +7,6 @@ import Simulator
 
 // MARK: - Leaders
 
-/// Commits any entry that a quorum has, even if it's from an earlier term (Figure 8).
-struct CommitsOldTerms: ModelVariant {
-  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
-    guard server.report.role == .leader else { return }
-    server.commit(server.highestIndex(replicatedOn: server.quorum.size))
-  }
-}
-
 /// Commits an entry that's stored on only half of the servers.
 struct CommitsOnHalfOfServers: ModelVariant {
   func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {

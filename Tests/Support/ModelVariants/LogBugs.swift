@@ -7,21 +7,6 @@ import Simulator
 
 // MARK: - Voting
 
-/// Treats every candidate's log as up to date.
-struct SkipsUpToDateCheck: ModelVariant {
-  func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
-    let log = server.log
-    return server.receive(request.with(lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm))
-  }
-}
-
-/// Compares logs by length, ignoring the last term.
-struct ComparesLengthOnly: ModelVariant {
-  func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
-    server.receive(request.with(lastLogTerm: server.log.lastTerm))
-  }
-}
-
 /// Drops its last entry when it receives a vote.
 struct DropsLastEntry: ModelVariant {
   func receive(

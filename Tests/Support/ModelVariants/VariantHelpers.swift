@@ -2,18 +2,6 @@ import Raft
 import RaftTesting
 import Simulator
 
-extension RequestVote {
-  /// Returns a copy with the given fields replaced.
-  func with(
-    term: Term? = nil, candidateID: ServerID? = nil, lastLogIndex: LogIndex? = nil,
-    lastLogTerm: Term? = nil
-  ) -> RequestVote {
-    RequestVote(
-      term: term ?? self.term, candidateID: candidateID ?? self.candidateID,
-      lastLogIndex: lastLogIndex ?? self.lastLogIndex, lastLogTerm: lastLogTerm ?? self.lastLogTerm)
-  }
-}
-
 extension AppendEntries {
   /// Returns a copy with the given fields replaced.
   func with(

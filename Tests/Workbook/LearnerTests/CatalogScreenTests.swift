@@ -48,8 +48,11 @@ import Testing
     WatchScreen(nil, context: context, readsKeys: { true })
       .show(.result(LearnerPosition([ChapterState(chapter, result: .graded([failure]))])))
     let violation: RuleViolation = try #require(failure.violation)
-    var essentials: [String] = ["✗ \(failure.step.heading)", violation.rule.statement]
-    if violation.mismatch != nil { essentials += ["expected", "actual"] }
+    var essentials: [String] = ["✗ \(failure.step.heading)"]
+    if failure.puzzleReport == nil {
+      essentials.append(violation.rule.statement)
+      if violation.mismatch != nil { essentials += ["expected", "actual"] }
+    }
     if let position = failure.position { essentials.append(console.style.location(position)) }
     let screen: String = output.text.components(separatedBy: "\n").suffix(13).joined()
     let missing: [String] = essentials.filter { !screen.collapsingWhitespace.contains($0) }
@@ -60,10 +63,10 @@ import Testing
     let violation: RuleViolation = try #require(failure.violation, "\(name)")
     var style = TextStyle(width: 80, usesColor: false)
     style.testCommand = .withChapter
-    var essentials: [String] = [
-      "✗ \(failure.step.heading)", violation.summary, violation.rule.statement,
-    ]
-    if let mismatch = violation.mismatch {
+    var essentials: [String] = ["✗ \(failure.step.heading)", violation.summary]
+    // A puzzle's table takes the place of the rule and the values.
+    if failure.puzzleReport == nil { essentials.append(violation.rule.statement) }
+    if let mismatch = violation.mismatch, failure.puzzleReport == nil {
       essentials += [
         "expected \(mismatch.expected.prefix(40))", "actual \(mismatch.actual.prefix(40))",
       ]

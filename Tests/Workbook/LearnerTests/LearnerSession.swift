@@ -32,7 +32,9 @@ struct LearnerSession {
 
     /// The number of the step that "Next" says to implement or fix.
     var next: String? {
-      text.firstMatch(of: /Next: (?:implement|fix) (\d+\.\d+)\s/).map { String($0.1) }
+      text.firstMatch(of: /Next: (?:implement|fix|solve puzzle \d of) (\d+\.\d+)\s/).map {
+        String($0.1)
+      }
     }
   }
 

@@ -77,7 +77,7 @@ struct WatchLayout {
       whole: whole, essentials: essentials, headline: headline,
       command: "check \(result.step.number)"
     ) { fits in
-      result.isFailure ? shortened(result, fitting: fits) : headline
+      result.isFailure || result.puzzleReport != nil ? shortened(result, fitting: fits) : headline
     }
     return arranged(body, above: footer)
   }
@@ -161,8 +161,23 @@ struct WatchLayout {
       whole: spaced(scoreboard), essentials: shortest,
       headline: [isChapterDone ? scoreboard.doneSentence : scoreboard.summary]
     ) { fits in
-      versions.first(where: fits) ?? shortest
+      withSolvedPuzzles(of: scoreboard, fitting: fits) ?? versions.first(where: fits) ?? shortest
     }
+  }
+
+  /// Returns the end of the last puzzle above the advice, or nil if there's no puzzle or no room.
+  private func withSolvedPuzzles(of scoreboard: ChapterScoreboard, fitting fits: ([String]) -> Bool)
+    -> [String]?
+  {
+    guard let solved = scoreboard.solvedPuzzles else { return nil }
+    // The first command of a finished chapter's advice is the way on.
+    let endings: [[String]] =
+      scoreboard.isSingleStep ? [scoreboard.nextSteps] : scoreboard.shorterDoneAdvice.suffix(2)
+    for ending in endings {
+      let lines: [String] = shortened(solved) { fits($0 + ending) } + ending
+      if fits(lines) { return lines }
+    }
+    return nil
   }
 
   private func spaced(_ scoreboard: ChapterScoreboard) -> [String] {

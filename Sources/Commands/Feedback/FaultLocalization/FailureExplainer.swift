@@ -43,8 +43,18 @@ actor FailureExplainer {
 
   private func locate(_ result: StepResult) async -> StepResult {
     var result: StepResult = result
-    if let missing = MissingFunction(of: result.step, in: submission, context: context) {
+    if result.puzzleReport?.isCurrentStarted != true,
+      let missing = MissingFunction(of: result.step, in: submission, context: context)
+    {
       result.blame(missing)
+      return result
+    }
+    // Each puzzle's moves come from one function, so there's nothing to search for.
+    if result.step.isPuzzle, result.status == .failed,
+      let function = result.location?.suspects.first
+    {
+      result.location?.suspects = [function]
+      result.location?.evidence = .line
       return result
     }
     guard let guess = result.location, let localizer else { return result }

@@ -74,7 +74,12 @@ extension ChapterScoreboard {
       if let other {
         commands.append(Suggestion("check \(other.step.number)", "see the next failure in full"))
       }
-      return style.advice("Next: fix \(step.heading).", workingOn: next, commands: commands)
+      var task: String = "fix \(step.heading)"
+      if let index = stepResult.puzzleReport?.currentIndex {
+        task = "solve puzzle \(index + 1) of \(step.heading)"
+        commands[0] = Suggestion(check.command, "play your moves")
+      }
+      return style.advice("Next: \(task).", workingOn: next, commands: commands)
     }
   }
 
@@ -92,6 +97,13 @@ extension ChapterScoreboard {
         "Next: finish the code at \(style.location(position)), where step \(step.number) stops "
           + "at a `todo`. If there's nothing left to write there, delete that call.",
         workingOn: unfinished.id, commands: commands)
+    }
+    if step.isPuzzle, stepResult.position == nil {
+      let reset = Suggestion("reset \(step.number)", "add them, and keep your code", running: .own)
+      let text: String =
+        "Next: \(heading), whose functions aren't in \(style.path(chapter.statePath)) yet."
+      return style.wrapped(
+        style.text(text, suggesting: style.isSomeoneElses ? nil : reset), indent: 0)
     }
     if step.isOptional, stepResult.position == nil, let name = step.functions.first {
       return style.advice(

@@ -31,6 +31,13 @@ package protocol ExplorationProvider: ChapterGrader {
   static func explore(_ options: RunOptions) throws -> RunOutput?
 }
 
+package protocol PuzzleProvider: ChapterGrader {
+  /// Plays the learner's moves on the flawed servers, and then on the learner's own.
+  ///
+  /// Those may crash, so this publishes a more complete report after each stage.
+  static func playPuzzles(publish: (PuzzleReport) throws -> Void) throws
+}
+
 package protocol BenchmarkProvider: ChapterGrader {
   /// Runs a workload of a known size. Returns nil if it doesn't complete.
   static func benchmark(_ options: RunOptions) throws -> RunOutput?

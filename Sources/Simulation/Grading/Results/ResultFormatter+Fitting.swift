@@ -14,6 +14,7 @@ extension ResultFormatter {
   ) -> [String] {
     let whole: [String] = lines(for: failure, style: style)
     if fits(whole) { return whole }
+    if let screen = PuzzleScreen(failure, style: style) { return screen.lines(fitting: fits) }
     var failure: StepResult = failure.withoutTrace
     let ending: [String] = pointer.map { style.wrapped($0, indent: 9).map(style.dim) } ?? []
     let withoutTrace: [String] = lines(for: failure, style: style) + ending
@@ -35,6 +36,7 @@ extension ResultFormatter {
 
   /// Returns a failure's step, what happened, the rule, the values and the place.
   package static func essentials(of failure: StepResult, style: TextStyle) -> [String] {
+    if let screen = PuzzleScreen(failure, style: style) { return screen.essentials }
     var failure: StepResult = failure
     failure.violation?.facts = []
     return Essentials(of: failure, style: style, ending: []).lines

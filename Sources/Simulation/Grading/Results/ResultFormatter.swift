@@ -36,6 +36,10 @@ public enum ResultFormatter {
 
   /// Returns a step's headline, followed by its notes or failure details.
   public static func lines(for result: StepResult, style: TextStyle = .plain) -> [String] {
+    if let screen = PuzzleScreen(result, style: style) {
+      return screen.lines + notes(of: result, style: style)
+        + printedOutput(of: result, style: style).flatMap(style.fitted)
+    }
     switch result.status {
     case .passed, .todo:
       return [headline(for: result, style: style)]
@@ -64,7 +68,8 @@ public enum ResultFormatter {
 
   /// Returns a failure for display above its run's transcript, which has the code's output.
   package static func failureLines(for result: StepResult, style: TextStyle) -> [String] {
-    description(ofFailure: result, style: style) + nextSteps(after: result, style: style)
+    if let screen = PuzzleScreen(result, style: style) { return screen.lines }
+    return description(ofFailure: result, style: style) + nextSteps(after: result, style: style)
   }
 
   static func description(ofFailure result: StepResult, style: TextStyle) -> [String] {
@@ -92,7 +97,9 @@ public enum ResultFormatter {
       let position = result.position.map { " (\(style.location($0)))" } ?? ""
       return "  \(style.dim("○")) \(heading): \(unimplementedNote(result))\(position)"
     case .failed, .crashed, .timeout:
-      return "  \(style.failure("✗")) \(style.bold(heading))"
+      let line: String = "  \(style.failure("✗")) \(style.bold(heading))"
+      guard let puzzles = result.puzzleReport?.puzzles else { return line }
+      return "\(line): \(puzzles.count(where: \.isSolved)) of \(puzzles.count) puzzles solved"
     }
   }
 

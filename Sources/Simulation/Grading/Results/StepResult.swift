@@ -38,7 +38,7 @@ public struct StepResult: Hashable, Sendable {
   public let printedLines: [String]
   /// Summaries of what a passing step's checks covered. Not every check reports coverage.
   public let coverage: [String]
-  package let advice: [Advice]
+  package internal(set) var advice: [Advice]
   /// The peak memory use of a passing step, in bytes.
   public let peakMemory: Int?
   /// The compiler's warnings about the code of a failing step, each starting with its position.
@@ -51,6 +51,8 @@ public struct StepResult: Hashable, Sendable {
   package var extraRuns: Int = 0
   /// The required steps that are left to write, if a learner's step has passed by itself.
   package var stepsToWrite: [Step]?
+  /// What the moves did, if the step is made of puzzles and they could be played.
+  package var puzzleReport: PuzzleReport?
 
   package init(
     step: Step, status: Status, violation: RuleViolation? = nil, position: SourcePosition? = nil,

@@ -10,10 +10,10 @@ extension StepLauncher {
     chapter.steps.filter(locator(for: chapter, target: target).lacksCode)
   }
 
-  /// Returns the first required step whose checks need code that it doesn't have yet.
+  /// Returns the first step that a server needs, and whose checks need code that it doesn't have.
   package func firstUnfinishedStep(of chapter: Chapter) async throws -> Step? {
     let locator: StepLocator = locator(for: chapter, target: .learner)
-    for step in chapter.requiredSteps where locator.state(of: step) != .written {
+    for step in chapter.prerequisiteSteps where locator.state(of: step) != .written {
       if try await !isFinished(step, of: chapter, target: .learner) { return step }
     }
     return nil
@@ -40,7 +40,7 @@ extension StepLauncher {
     async throws -> StepResult
   {
     let locator: StepLocator = locator(for: chapter, target: target)
-    var others: [Step] = chapter.requiredSteps.filter { $0 != step }
+    var others: [Step] = step.isPuzzle ? [] : chapter.prerequisiteSteps.filter { $0 != step }
     var result: StepResult = process.result(for: step, locator: locator, prerequisites: others)
     while !process.hasReachedTodo,
       let blocker = others.first(where: { $0.id == result.unfinishedStep?.id }),

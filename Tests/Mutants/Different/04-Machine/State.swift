@@ -260,3 +260,29 @@ struct RunLengthLog {
     return max(1, min(position, index))
   }
 }
+
+extension State {
+  public static func anyLogPuzzle() -> [PuzzleMove] {
+    [
+      .elect(3, asking: 2), .write(to: 3), .replicate(from: 3, to: 1),
+      .elect(2, asking: 1), .write(to: 2), .replicate(from: 2, to: 3),
+    ]
+  }
+
+  public static func longerLogPuzzle() -> [PuzzleMove] {
+    [
+      .elect(3, asking: 1), .write(to: 3), .write(to: 3),
+      .write(to: 3), .elect(2, asking: 1), .write(to: 2),
+      .write(to: 2), .replicate(from: 2, to: 1), .elect(3, asking: 2),
+      .replicate(from: 3, to: 1),
+    ]
+  }
+
+  public static func oldTermPuzzle() -> [PuzzleMove] {
+    [
+      .elect(2, asking: 1), .write(to: 2), .write(to: 2),
+      .elect(3, asking: 1), .write(to: 3), .elect(2, asking: 1),
+      .replicate(from: 2, to: 1), .elect(3, asking: 2), .replicate(from: 3, to: 2),
+    ]
+  }
+}

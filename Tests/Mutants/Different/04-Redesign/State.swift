@@ -292,3 +292,29 @@ public struct KeyValueStore: StateMachine {
     }
   }
 }
+
+extension State {
+  public static func anyLogPuzzle() -> [PuzzleMove] {
+    [
+      .elect(2, asking: 3), .write(to: 2), .elect(1, asking: 3),
+      .write(to: 1), .replicate(from: 1, to: 3), .elect(2, asking: 3),
+      .replicate(from: 2, to: 3),
+    ]
+  }
+
+  public static func longerLogPuzzle() -> [PuzzleMove] {
+    [
+      .elect(2, asking: 3), .write(to: 2), .elect(1, asking: 3),
+      .write(to: 1), .replicate(from: 1, to: 3), .elect(2, asking: 3),
+      .replicate(from: 2, to: 3),
+    ]
+  }
+
+  public static func oldTermPuzzle() -> [PuzzleMove] {
+    [
+      .elect(2, asking: 3), .write(to: 2), .elect(1, asking: 3),
+      .write(to: 1), .elect(2, asking: 3), .replicate(from: 2, to: 3),
+      .elect(1, asking: 3), .replicate(from: 1, to: 3),
+    ]
+  }
+}

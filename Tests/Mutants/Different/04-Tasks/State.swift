@@ -230,3 +230,31 @@ public struct KeyValueStore: StateMachine {
     }
   }
 }
+
+extension State {
+  public static func anyLogPuzzle() -> [PuzzleMove] {
+    [
+      .elect(1, asking: 2), .write(to: 1), .replicate(from: 1, to: 2),
+      .replicate(from: 1, to: 3), .write(to: 1), .replicate(from: 1, to: 2),
+      .elect(3, asking: 1), .write(to: 3), .replicate(from: 3, to: 2),
+    ]
+  }
+
+  public static func longerLogPuzzle() -> [PuzzleMove] {
+    [
+      .elect(1, asking: 2), .write(to: 1), .replicate(from: 1, to: 3),
+      .write(to: 1), .write(to: 1), .elect(3, asking: 2),
+      .write(to: 3), .replicate(from: 3, to: 2), .elect(1, asking: 2),
+      .replicate(from: 1, to: 2),
+    ]
+  }
+
+  public static func oldTermPuzzle() -> [PuzzleMove] {
+    [
+      .elect(1, asking: 2), .write(to: 1), .replicate(from: 1, to: 2),
+      .replicate(from: 1, to: 3), .write(to: 1), .elect(3, asking: 2),
+      .write(to: 3), .elect(1, asking: 2), .replicate(from: 1, to: 2),
+      .elect(3, asking: 2), .replicate(from: 3, to: 2),
+    ]
+  }
+}

@@ -54,7 +54,9 @@ import Testing
           $0.body == region.body ? $0.skeleton : Array(solution.lines[$0.body])
         })
       // Without its comment or an earlier neighbor, a function goes at the end of its type.
-      let mayMove: Bool = !keepsComment && region.function == "serialize()"
+      // The first one in an extension goes there too.
+      let mayMove: Bool =
+        !keepsComment && ["serialize()", "anyLogPuzzle()"].contains(region.function)
       #expect(restored.code.sorted() == expected.code.sorted(), "\(region.function)")
       #expect(mayMove || restored.code == expected.code, "\(region.function)")
       #expect(restored.comments.sorted() == expected.comments.sorted(), "\(region.function)")

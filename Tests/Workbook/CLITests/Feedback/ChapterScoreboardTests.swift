@@ -219,18 +219,18 @@ import Testing
       }
       return ChapterScoreboard(
         chapter: chapter,
-        result: .graded(isSingleStep ? Array(stepResults.suffix(1)) : stepResults),
+        result: .graded(isSingleStep ? stepResults.filter(\.step.isOptional) : stepResults),
         style: .plain, isSingleStep: isSingleStep)
     }
     #expect(board(.todo).isDone)
-    #expect(board(.todo).lines[0].hasSuffix("   10 of 10 steps"))
+    #expect(board(.todo).lines[0].hasSuffix("   11 of 11 steps"))
     #expect(
-      board(.todo).lines.last == "  ○ 4.11 Fast log backtracking: optional, not implemented yet")
+      board(.todo).lines.contains("  ○ 4.11 Fast log backtracking: optional, not implemented yet"))
     #expect(board(.todo).nextSteps[0].hasPrefix("Chapter 4 is done."))
     #expect(
       board(.todo).nextSteps.joined().collapsingWhitespace
         .contains("swift run workbook hint 4.11 optional: Fast log backtracking"))
-    #expect(board(.passed).lines[0].hasSuffix("   10 of 10 steps, plus 1 optional"))
+    #expect(board(.passed).lines[0].hasSuffix("   11 of 11 steps, plus 1 optional"))
     #expect(!board(.failed).isDone)
     #expect(board(.failed).nextSteps[0] == "Next: fix 4.11 Fast log backtracking.")
     #expect(!board(.todo, isSingleStep: true).isDone)

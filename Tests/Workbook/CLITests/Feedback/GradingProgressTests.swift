@@ -35,6 +35,6 @@ import Testing
     progress.add(hang(in: chapter.steps[5]))
     let written: [String] = errors.withLock { $0 }
     #expect(written.count { $0.hasSuffix("\n") } == 1)
-    #expect(written.last?.hasSuffix("3 of 11 steps, 4.6 and 4.10 hung") == true)
+    #expect(written.last?.hasSuffix("3 of 12 steps, 4.6 and 4.10 hung") == true)
   }
 }

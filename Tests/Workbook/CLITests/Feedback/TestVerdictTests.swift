@@ -4,24 +4,25 @@ import Testing
 
 @testable import Feedback
 
-/// What `swift test` reports for chapter 4, whose last step is optional.
+/// What `swift test` reports for chapter 4, whose step 4.11 is optional.
 @Suite(.concurrent) struct TestVerdictTests {
   enum Command { case everything, withChapter, filter, skip }
 
   /// A step has passed (✓), has failed (✗), is unwritten (○), or isn't selected (a space). Its test
   /// is then graded (g), skipped (s), or fails as unfinished (U).
   @Test(arguments: [
-    (Command.everything, "✓✓○○○○○○○○○", "ggsssssssss"),
-    (.withChapter, "✓✓○○○○○○○○○", "ggUssssssss"),
-    (.withChapter, "✓✗○○○○○○○○○", "ggsssssssss"),
-    (.withChapter, "○✓✓✓✓✓✓✗✓○○", "sggggggggss"),
-    (.withChapter, "✓✓✓✓✓✓✓✓✓✓○", "ggggggggggs"),
-    (.withChapter, "✓         ○", "gs"),
-    (.filter, "✓ ○○○○○    ", "gUssss"),
-    (.filter, "✓ ○○○○     ", "gUUUU"),
-    (.filter, "          ○", "U"),
-    (.skip, "✓✓○○○○○○○○○", "ggsssssssss"),
-    (.skip, "✓ ○        ", "gs"),
+    (Command.everything, "✓✓○○○○○○○○○○", "ggssssssssss"),
+    (.withChapter, "✓✓○○○○○○○○○○", "ggUsssssssss"),
+    (.withChapter, "✓✗○○○○○○○○○○", "ggssssssssss"),
+    (.withChapter, "○✓✓✓✓✓✓✗✓○○○", "sggggggggsss"),
+    (.withChapter, "✓✓✓✓✓✓✓✓✓✓○○", "ggggggggggsU"),
+    (.withChapter, "✓✓✓✓✓✓✓✓✓✓○✓", "ggggggggggsg"),
+    (.withChapter, "✓         ○ ", "gs"),
+    (.filter, "✓ ○○○○○○    ", "gUsssss"),
+    (.filter, "✓ ○○○○○     ", "gUUUUU"),
+    (.filter, "          ○ ", "U"),
+    (.skip, "✓✓○○○○○○○○○○", "ggssssssssss"),
+    (.skip, "✓ ○         ", "gs"),
   ])
   func `the selection and the results decide each verdict`(
     command: Command, marks: String, expected: String

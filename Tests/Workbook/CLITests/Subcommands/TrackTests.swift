@@ -92,10 +92,11 @@ import Testing
       let lines = try workbook.read(path).components(separatedBy: "\n")
       let members = lines.filter { $0.hasPrefix("  public ") }
       #expect(members.count == expected.count)
-      // Every body consists of just comments and a `todo`.
+      // Every body consists of just comments and a `todo`, or a puzzle's empty list of moves.
       let bodies = lines.filter { $0.hasPrefix("    ") && !$0.hasPrefix("    _ ") }
       #expect(bodies.contains { $0.hasPrefix("    // TODO: ") })
-      #expect(bodies.allSatisfy { $0.hasPrefix("    todo(\"") || $0.hasPrefix("    // ") })
+      let starts: [String] = ["    todo(\"", "    // ", "    return []"]
+      #expect(bodies.allSatisfy { starts.contains(where: $0.hasPrefix) })
     }
     #expect(await workbook.run("reset \(number) --empty") == 0)
     #expect(workbook.output.text.contains("already matches an empty skeleton."))

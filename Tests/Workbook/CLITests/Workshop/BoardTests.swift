@@ -64,7 +64,7 @@ import Testing
         "  ✗ ../room/ben/03/State.swift is missing.",
         "    swift run workbook diff 3 --of ../room/ben",
         "",
-        "cem  7 of 7       6 of 6       8 of 8       10 of 10",
+        "cem  7 of 7       6 of 6       8 of 8       11 of 11",
         "  every chapter is done",
         "",
       ])

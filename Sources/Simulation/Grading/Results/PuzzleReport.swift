@@ -1,0 +1,89 @@
+/// What a learner's moves did in each of a step's puzzles.
+package struct PuzzleReport: Hashable, Codable, Sendable {
+  package struct Puzzle: Hashable, Codable, Sendable {
+    let ruleID: String
+    /// The call that returns the moves.
+    let call: String
+    /// A sentence about the rule that the servers lack.
+    let flaw: String
+    package let rows: [Row]
+    /// A sentence about how far the moves got.
+    let progress: String
+    package let isSolved: Bool
+    /// This means nothing unless the puzzle is solved.
+    package var ownServers: OwnServers = .interrupted
+
+    package init(
+      ruleID: String, call: String, flaw: String, rows: [Row], progress: String, isSolved: Bool
+    ) {
+      self.ruleID = ruleID
+      self.call = call
+      self.flaw = flaw
+      self.rows = rows
+      self.progress = progress
+      self.isSolved = isSolved
+    }
+  }
+
+  /// A move, and the servers' states after it.
+  package struct Row: Hashable, Codable, Sendable {
+    let move: String
+    let servers: [Server]
+    /// Why the move did less than it might have.
+    package let remark: String?
+    /// Whether any of the states differ from those before the move.
+    let hasEffect: Bool
+
+    package init(move: String, servers: [Server], remark: String?, hasEffect: Bool) {
+      self.move = move
+      self.servers = servers
+      self.remark = remark
+      self.hasEffect = hasEffect
+    }
+  }
+
+  package struct Server: Hashable, Codable, Sendable {
+    let role: String
+    let term: Int
+    let entryTerms: [Int]
+    let commitIndex: Int
+
+    package init(role: String, term: Int, entryTerms: [Int], commitIndex: Int) {
+      self.role = role
+      self.term = term
+      self.entryTerms = entryTerms
+      self.commitIndex = commitIndex
+    }
+  }
+
+  /// What the same moves did on the learner's own servers.
+  package enum OwnServers: Hashable, Codable, Sendable {
+    /// They lost nothing, and this is the first move at which one of Raft's rules stopped them.
+    case refused(move: Int, reason: String)
+    /// They lost nothing, because their logs and elections went differently.
+    case lostNothing
+    case lostEntry(move: Int)
+    /// They crashed, hung, or reached a `todo`.
+    case interrupted
+    case unfinished(step: String)
+
+    var revealsBug: Bool {
+      switch self {
+      case .lostEntry, .interrupted: true
+      case .refused, .lostNothing, .unfinished: false
+      }
+    }
+  }
+
+  package var puzzles: [Puzzle] = []
+  /// The rule of the puzzle to work on, or nil if they're all solved.
+  var currentRuleID: String?
+
+  package init() {}
+
+  /// The index of the puzzle to work on, or nil if they're all solved.
+  package var currentIndex: Int? { puzzles.firstIndex { $0.ruleID == currentRuleID } }
+
+  /// Whether the puzzle to work on has any moves.
+  package var isCurrentStarted: Bool { currentIndex.map { !puzzles[$0].rows.isEmpty } ?? false }
+}

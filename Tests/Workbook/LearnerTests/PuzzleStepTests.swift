@@ -1,0 +1,189 @@
+import Foundation
+import Grading
+import Platform
+import SwiftSource
+import Testing
+
+@testable import CLI
+@testable import CommandSupport
+@testable import Feedback
+
+/// Grades step 4.12 at each stage of a learner's work, and reads the screen.
+@Suite(.concurrent) final class PuzzleStepTests {
+  private let workbook: TestWorkbook
+  private let context: CommandContext
+  private let chapter: Chapter
+  private let solution: ReferenceSolution
+
+  init() throws {
+    workbook = try TestWorkbook(solutions: .current)
+    context = try workbook.withProducts()
+    chapter = try workbook.chapter(4)
+    solution = try context.solution(of: chapter)
+  }
+
+  deinit { workbook.remove() }
+
+  /// Writes the solution, except for the functions that `bodies` names by how they start.
+  private func write(_ bodies: [String: String]) throws {
+    let text: String = solution.replacingBodies { region in
+      bodies.first { region.function.hasPrefix($0.key) }.map { [$0.value] }
+        ?? region.lines(asOf: "4.12")
+    }
+    try workbook.write(text, to: chapter.statePath)
+  }
+
+  private func grade() async throws -> ChapterResult {
+    try await GradingPipeline(context).grade(chapter, step: chapter.steps.last)
+  }
+
+  /// Returns what `check 4.12` leaves on an 80 by 24 screen, without line numbers.
+  private func screen(of result: ChapterResult) -> String {
+    let scoreboard = ChapterScoreboard(
+      chapter: chapter, result: result, style: TextStyle(width: 80, usesColor: false),
+      isSingleStep: true)
+    return scoreboard.report(height: 24).suffix(23).joined(separator: "\n")
+      .trimmingCharacters(in: .newlines)
+      .replacing(/swift:\d+/, with: "swift")
+  }
+
+  /// Returns what `watch` shows in an 80 by 13 panel, if every other step passes.
+  private func panel(of result: ChapterResult) -> String {
+    let output = OutputRecorder()
+    let console = Console(
+      style: .plain, width: { 80 }, height: { 13 }, output: output.add, errors: output.add)
+    let others: [StepResult] = chapter.steps.dropLast().map {
+      StepResult(step: $0, status: .passed)
+    }
+    let state = ChapterState(chapter, result: .graded(others + result.stepResults))
+    WatchScreen(nil, context: CommandContext(root: workbook.url, console: console)) { true }
+      .show(.result(LearnerPosition([state])))
+    return output.text.trimmingCharacters(in: .newlines).replacing(/swift:\d+/, with: "swift")
+  }
+
+  @Test func `a solved puzzle stays on the screen until the next one has a move`() async throws {
+    try write(["longerLogPuzzle": "[]", "oldTermPuzzle": "return []"])
+    #expect(
+      screen(of: try await grade()) == """
+        04 Replication
+          ✗ 4.12 Breaking Raft: 1 of 3 puzzles solved
+            Puzzle 1: Servers vote for any candidate, whatever its log.
+                                   S1             S2               S3
+            1  elect S1 asking S2  leader 1 []    follower 1 []    follower 0 []
+            2  write to S1         leader 1 [1]   follower 1 []    follower 0 []
+            3  replicate S1 to S2  leader 1 [1|]  follower 1 [1|]  follower 0 []
+            4  elect S3 asking S2  leader 1 [1|]  follower 2 [1|]  leader 2 []
+            5  write to S3         leader 1 [1|]  follower 2 [1|]  leader 2 [2]
+            6  replicate S3 to S2  leader 1 [1|]  follower 2 [2|]  leader 2 [2|]
+            Each cell is role, term and [the log's terms]. Left of | is committed.
+            ✓ Solved. Move 6 overwrote S2's entry 1, which move 3 had committed.
+            Your servers refuse move 4: S2 rejects S3, whose log is behind.
+            Next is puzzle 2: Voters compare the logs' lengths, but not their terms.
+            Edit the moves in longerLogPuzzle(): Chapters/04-Replication/State.swift
+
+        Next: solve puzzle 2 of 4.12 Breaking Raft.
+          swift run workbook check 4.12   play your moves
+          swift run workbook hint 4.12    if you're stuck
+        """)
+  }
+
+  @Test func `a dozen moves fit the screen, and the last ones fit a panel`() async throws {
+    let moves: String = """
+      [.write(to: 1), .elect(1, asking: 2), .elect(1, asking: 3), .write(to: 1),
+       .elect(3, asking: 1), .elect(3, asking: 2), .write(to: 3), .replicate(from: 3, to: 2),
+       .replicate(from: 3, to: 2), .replicate(from: 3, to: 1), .write(to: 3), .elect(1, asking: 3)]
+      """
+    try write(["longerLogPuzzle": moves, "oldTermPuzzle": "return []"])
+    let result: ChapterResult = try await grade()
+    #expect(
+      screen(of: result) == """
+          ✗ 4.12 Breaking Raft: 1 of 3 puzzles solved
+            ✓ Puzzle 1. Your servers refuse move 4: S2 rejects S3, whose log is behind.
+            Puzzle 2: Voters compare the logs' lengths, but not their terms.
+                                   S1                S2               S3
+            1  write to S1         S1 isn't a leader, so nothing happens.
+            2  elect S1 asking S2  leader 1 []       follower 1 []    follower 0 []
+            3  elect S1 asking S3  S1 is already the leader.
+            4  write to S1         leader 1 [1]      follower 1 []    follower 0 []
+            5  elect S3 asking S1  follower 2 [1]    follower 1 []    candidate 2 []
+                                   S1 rejects S3, whose log is shorter.
+            6  elect S3 asking S2  follower 2 [1]    follower 3 []    leader 3 []
+            7  write to S3         follower 2 [1]    follower 3 []    leader 3 [3]
+            8  replicate S3 to S2  follower 2 [1]    follower 3 [3|]  leader 3 [3|]
+            9  replicate S3 to S2  S3 has no entry that S2 lacks.
+           10  replicate S3 to S1  follower 3 [3|]   follower 3 [3|]  leader 3 [3|]
+                                   What S1 lost wasn't committed.
+           11  write to S3         follower 3 [3|]   follower 3 [3|]  leader 3 [3|3]
+           12  elect S1 asking S3  candidate 4 [3|]  follower 3 [3|]  follower 4 [3|3]
+                                   S3 rejects S1, whose log is shorter.
+            Each cell is role, term and [the log's terms]. Left of | is committed.
+            Entry 1 is committed and safe for good. Change an earlier move.
+            Edit the moves in longerLogPuzzle(): Chapters/04-Replication/State.swift
+        """)
+    #expect(
+      panel(of: result) == """
+          ✗ 4.12 Breaking Raft: 1 of 3 puzzles solved
+            Puzzle 2: Voters compare the logs' lengths, but not their terms.
+                                   S1                S2               S3
+            9  replicate S3 to S2  S3 has no entry that S2 lacks.
+           10  replicate S3 to S1  follower 3 [3|]   follower 3 [3|]  leader 3 [3|]
+           11  write to S3         follower 3 [3|]   follower 3 [3|]  leader 3 [3|3]
+           12  elect S1 asking S3  candidate 4 [3|]  follower 3 [3|]  follower 4 [3|3]
+                                   S3 rejects S1, whose log is shorter.
+            Entry 1 is committed and safe for good. Change an earlier move.
+            Edit the moves in longerLogPuzzle(): Chapters/04-Replication/State.swift
+        … Make the terminal taller to see the rest.
+        Watching Chapters/04-Replication. Save to regrade, h for a hint, q to quit.
+        """)
+  }
+
+  @Test func `long logs are abbreviated, and a skipped puzzle isn't in the way`() async throws {
+    let moves: String = """
+      [.elect(1, asking: 2)] + Array(repeating: .write(to: 1), count: 9)
+        + [.replicate(from: 1, to: 2), .replicate(from: 1, to: 3)]
+      """
+    try write(["longerLogPuzzle": "[.write(to: 1)]", "oldTermPuzzle": moves])
+    let screen: String = screen(of: try await grade())
+    #expect(screen.contains("\n   12  replicate S1 to S3  L1 [1×9|]  F1 [1×9|]  F1 [1×9|]\n"))
+    #expect(screen.contains("Edit the moves in oldTermPuzzle()"))
+    #expect(await workbook.run("check 4.12.longer-log", in: context) == 1)
+    #expect(workbook.output.text.contains("Edit the moves in longerLogPuzzle()"))
+  }
+
+  @Test func `a panel shows the last move once every puzzle is solved`() async throws {
+    try write([:])
+    let panel: String = panel(of: try await grade())
+    #expect(panel.split(separator: "\n").count < 13, "\(panel)")
+    for text in ["8  replicate S3 to S2", "Your servers refuse move 6", "Chapter 4 is done."] {
+      #expect(panel.contains(text), "\(panel)")
+    }
+  }
+
+  @Test(arguments: [
+    (#"todo("4.4 The consistency check")"#, "can't play yet: step 4.4 is unfinished."),
+    ("fatalError()", "crashed, hung, or reached a `todo`."),
+  ])
+  func `the verdict doesn't depend on the learner's servers`(body: String, outcome: String)
+    async throws
+  {
+    try write(["appendEntries": body])
+    let result: ChapterResult = try await grade()
+    #expect(result.stepResults.map(\.status) == [.passed])
+    #expect(screen(of: result).contains("\n    Your servers \(outcome)\n"))
+  }
+
+  @Test func `an answer without the puzzles is told how to add them`() async throws {
+    let old: String = solution.text.replacing(/(?s)\/\/\/ Three puzzles.*?\n}\n\n/, with: "")
+    try #require(!old.contains("Puzzle"))
+    try workbook.write(old, to: chapter.statePath)
+    let result: ChapterResult = try await grade()
+    #expect(result.stepResults.map(\.status) == [.todo])
+    #expect(screen(of: result).contains("`swift run workbook reset 4.12`"))
+
+    #expect(await workbook.run("reset 4.12", in: context) == 0)
+    let new: String = try workbook.read(chapter.statePath)
+    let changes = new.split(separator: "\n").difference(from: old.split(separator: "\n"))
+    #expect(changes.removals.isEmpty)
+    #expect(screen(of: try await grade()).contains("Next: implement 4.12 Breaking Raft in"))
+  }
+}
