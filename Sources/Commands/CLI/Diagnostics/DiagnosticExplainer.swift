@@ -50,7 +50,7 @@ struct DiagnosticExplainer {
   var explanation: String? {
     let causes: [String?] = [
       lookalikeAdvice, floorDivisionAdvice, logAdvice, keywordAdvice, bracketAdvice, syntaxAdvice,
-      patternAdvice, collectionSyntaxAdvice,
+      patternAdvice, collectionSyntaxAdvice, moveAdvice,
     ]
     if let cause = causes.compactMap(\.self).first { return cause }
     // Misusing the log causes type errors nearby, and their advice would lead to another misuse.

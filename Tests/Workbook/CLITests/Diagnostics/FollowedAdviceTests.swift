@@ -43,6 +43,13 @@ import Testing
         countsSLOT += 1
         return counts[id, default: 0]
         """, wrong: "[id]", ellipsis: "id"),
+    Mistake(
+      step: "4.12", function: "anyLogPuzzle",
+      body: "[.write(to: 3)SLOT.write(to: 3)] + longerLogPuzzle()",
+      wrong: "\n"),
+    Mistake(
+      step: "4.12", function: "anyLogPuzzle", body: "[.write(to: SLOT)] + longerLogPuzzle()",
+      wrong: "S1"),
   ]
 
   @Test(arguments: mistakes + logMistakes + pythonMistakes)
