@@ -70,7 +70,7 @@ extension ServerHarness where State: DisksContract {
     throw Advice(
       note: "your persist() uses the disk when there's nothing to write. Skip both the append and "
         + "the fsync in that case. Every heartbeat calls persist(), so on a slow disk the calls "
-        + "can queue up until the cluster stalls in step 5.10.")
+        + "can queue up until the cluster stalls in step 5.10.", in: "persist")
   }
 
   /// Makes a change and persists it, and gives a note if that writes or reads much of the log.
@@ -90,10 +90,10 @@ extension ServerHarness where State: DisksContract {
     let start = "with \(longLogLength) entries in the log, your persist() "
     let end = " after \(event). Its cost should depend on the change, not on the log's length."
     if bytesWritten > 5 * longLogLength {
-      throw Advice(note: start + "wrote \(bytesWritten) bytes" + end)
+      throw Advice(note: start + "wrote \(bytesWritten) bytes" + end, in: "persist")
     }
     if entriesRead > longLogLength / 2 {
-      throw Advice(note: start + "read \(entriesRead) entries" + end)
+      throw Advice(note: start + "read \(entriesRead) entries" + end, in: "persist")
     }
   }
 }

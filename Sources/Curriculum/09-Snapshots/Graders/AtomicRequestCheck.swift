@@ -26,7 +26,9 @@ extension SnapshotsChecks {
         await harness.wait(until: .milliseconds(40))
         for sent in harness.sentAppendEntries
         where sent.peer == 2 && !sent.continuesFromEntry(in: log) {
-          guard !sent.message.entries.isEmpty else { throw Advice(note: lateRequestNote) }
+          guard !sent.message.entries.isEmpty else {
+            throw Advice(note: lateRequestNote, in: "heartbeatIntervalElapsed")
+          }
           throw check.violation(
             "S1 chose to send S2 entries, but compacted them before it built the request.",
             [Fact("history", "S2 needs entry \(needed), and S1 compacts it as a round starts")],
