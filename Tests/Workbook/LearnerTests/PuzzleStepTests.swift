@@ -154,7 +154,7 @@ import Testing
     try write([:])
     let panel: String = panel(of: try await grade())
     #expect(panel.split(separator: "\n").count < 13, "\(panel)")
-    for text in ["8  replicate S3 to S2", "Your servers refuse move 6", "Chapter 4 is done."] {
+    for text in ["8  replicate S3 to S2", "Your servers refuse move 6", "workbook finale"] {
       #expect(panel.contains(text), "\(panel)")
     }
   }

@@ -170,14 +170,16 @@ struct WatchLayout {
     -> [String]?
   {
     guard let solved = scoreboard.solvedPuzzles else { return nil }
-    // The first command of a finished chapter's advice is the way on.
-    let endings: [[String]] =
-      scoreboard.isSingleStep ? [scoreboard.nextSteps] : scoreboard.shorterDoneAdvice.suffix(2)
-    for ending in endings {
-      let lines: [String] = shortened(solved) { fits($0 + ending) } + ending
-      if fits(lines) { return lines }
+    var ending: [String] = scoreboard.nextSteps
+    if !scoreboard.isSingleStep {
+      let essentials: [String] = ResultFormatter.essentials(of: solved, style: style)
+      // The shortest advice has no command, and the first command is the way on.
+      ending =
+        scoreboard.shorterDoneAdvice.dropLast().first { fits(essentials + $0) }
+        ?? scoreboard.minimalDoneAdvice
     }
-    return nil
+    let lines: [String] = shortened(solved) { fits($0 + ending) } + ending
+    return fits(lines) ? lines : nil
   }
 
   private func spaced(_ scoreboard: ChapterScoreboard) -> [String] {

@@ -6,7 +6,9 @@ internal import Platform
 extension ChapterScoreboard {
   var chapterDoneAdvice: [String] { chapterDoneAdvice(keeping: .max) }
 
-  var briefDoneAdvice: [String] { chapterDoneAdvice(keeping: onwardCommands.count) }
+  var briefDoneAdvice: [String] {
+    chapterDoneAdvice(keeping: closingCommands.count + onwardCommands.count)
+  }
 
   /// The advice for a finished chapter, with fewer commands each time, and at last with none.
   package var shorterDoneAdvice: [[String]] {
@@ -15,17 +17,33 @@ extension ChapterScoreboard {
 
   package var doneSentence: String { "Chapter \(chapter.number) is done." }
 
+  /// Only what comes next, for a screen that needs its room for something else.
+  package var minimalDoneAdvice: [String] {
+    style.advice(openingSentences, commands: Array(rankedCommands.prefix(1)))
+  }
+
+  private var openingSentences: String {
+    chapter.closingSentence.map { "\(doneSentence) \($0)" } ?? doneSentence
+  }
+
   private func chapterDoneAdvice(keeping count: Int) -> [String] {
+    let commentary: String = "Solutions/\(chapter.folder)/Commentary.md"
     let sentences: [String] =
-      [doneSentence, "Solutions/\(chapter.folder)/Commentary.md explains the reference solution."]
-      + directions
+      [openingSentences, "\(commentary) explains the reference solution."] + directions
     let kept: [WorkbookCommand] = rankedCommands.prefix(count).map(\.command)
     let commands: [Suggestion] = chapter.suggestions + optionalHints + onwardCommands
     return style.advice(
       sentences.joined(separator: " "), commands: commands.filter { kept.contains($0.command) })
   }
 
-  private var rankedCommands: [Suggestion] { onwardCommands + chapter.suggestions + optionalHints }
+  private var rankedCommands: [Suggestion] {
+    (closingCommands + onwardCommands + chapter.suggestions + optionalHints).unique
+  }
+
+  /// The commands to run before going on to another chapter.
+  private var closingCommands: [Suggestion] {
+    chapter.closingSentence == nil ? [] : chapter.suggestions
+  }
 
   private var optionalHints: [Suggestion] {
     remainingOptionalSteps.map { Suggestion("hint \($0.number)", "optional: \($0.title)") }
@@ -40,7 +58,8 @@ extension ChapterScoreboard {
   private var directions: [String] {
     guard let next = following?.chapter else { return [] }
     if mayBeLast { return ["Chapter \(next.number) is written too, but this run didn't grade it."] }
-    let verb: String = next.number > chapter.number ? "Continue with" : "Go back to"
+    var verb: String = next.number > chapter.number ? "Continue with" : "Go back to"
+    if !closingCommands.isEmpty { verb = "Afterward, \(verb.lowercased())" }
     var sentences: [String] = ["\(verb) Chapters/\(next.folder)/README.md."]
     if style.watching?.followsSaves == true {
       sentences.append("Saving your work there moves this screen to chapter \(next.number).")

@@ -204,6 +204,23 @@ import Testing
     #expect(board.nextSteps.contains { $0.hasPrefix("  swift run workbook \(command)") })
   }
 
+  @Test func `the weekend's last chapter leads to the finale before the next chapter`() {
+    let chapter: Chapter = Curriculum.chapters[3]
+    let board = ChapterScoreboard(
+      chapter: chapter,
+      result: .graded(chapter.steps.map { StepResult(step: $0, status: .passed) }),
+      style: TextStyle(width: 80, usesColor: false), following: self.chapter(after: chapter))
+    #expect(
+      board.nextSteps == [
+        "Chapter 4 is done. It ends the weekend workshop, so the finale is next.",
+        "Solutions/04-Replication/Commentary.md explains the reference solution.",
+        "Afterward, continue with Chapters/05-Disks/README.md.",
+        "  swift run workbook finale    run your servers for real, and crash them",
+        "  swift run workbook carry 5   copy your own code into chapter 5",
+        "  swift run workbook check 5   start chapter 5: Disks",
+      ])
+  }
+
   @Test func `an optional step is counted separately, and isn't needed to finish a chapter`() {
     let chapter = Curriculum.chapters[3]
     func board(_ last: StepResult.Status, isSingleStep: Bool = false) -> ChapterScoreboard {
