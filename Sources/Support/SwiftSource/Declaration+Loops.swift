@@ -15,17 +15,7 @@ extension Declaration {
 
   /// Returns the index of the brace that opens a statement's body, skipping any closure arguments.
   private static func openingBrace(after start: Int, in tokens: [Token]) -> Int? {
-    var depth: Int = 0
-    for index in tokens.indices[start...] {
-      switch tokens[index].text {
-      case "(": depth += 1
-      case ")": depth -= 1
-      case "{" where depth == 0: return index
-      default: break
-      }
-      // An argument label can be spelled like a keyword.
-      if depth < 0 { return nil }
-    }
-    return nil
+    // An argument label can be spelled like a keyword, in which case its call ends first.
+    tokens[start...].firstIndex(outsideBrackets: \.text) { tokens[$0].text == "{" }
   }
 }

@@ -39,15 +39,13 @@ package enum ImplementationState: Comparable, Sendable {
 
   /// Returns whether the start of a body has a complete `return` statement at its top level.
   private static func hasReturned(after start: ArraySlice<Token>) -> Bool {
-    var depth: Int = 0
-    var hasReturn: Bool = false
-    for token in start {
-      if ["{", "(", "["].contains(token.text) { depth += 1 }
-      if ["}", ")", "]"].contains(token.text) { depth -= 1 }
-      if token.text == "return", depth == 1 { hasReturn = true }
-    }
+    let body: ArraySlice<Token> = start.dropFirst()
     // Swift takes the line after a bare `return` as its value.
-    return hasReturn && depth == 1 && start.last?.text != "return"
+    guard body.last?.text != "return" else { return false }
+    let isBalanced: Bool =
+      body.count { Bracket($0.text) == .opening } == body.count { Bracket($0.text) == .closing }
+    return isBalanced
+      && body.indices(outsideBrackets: \.text).contains { body[$0].text == "return" }
   }
 }
 

@@ -57,12 +57,7 @@ extension SourceFile {
   package func statements(of function: Function) -> [String] {
     let inside = function.tokens.dropFirst().dropLast()
     guard let first = inside.first, let range = inside.byteRange else { return [] }
-    var depth = 0
-    let outermost = inside.map(\.text).filter { word in
-      if ["{", "(", "["].contains(word) { depth += 1 }
-      if ["}", ")", "]"].contains(word) { depth -= 1 }
-      return depth == 0
-    }
+    let outermost: [String] = inside.indices(outsideBrackets: \.text).map { inside[$0].text }
     let keywords: Set<String> = [
       "return", "throw", "let", "var", "guard", "for", "while", "do", "if", "switch", "#if", "todo",
       "fatalError",

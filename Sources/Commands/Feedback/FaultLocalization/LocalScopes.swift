@@ -18,9 +18,9 @@ struct LocalScopes {
     tokens = file.tokens
     var open: [Int] = []
     for (index, token) in tokens.enumerated() {
-      if [")", "]", "}"].contains(token.text), let last = open.popLast() { closers[last] = index }
+      if Bracket(token.text) == .closing, let last = open.popLast() { closers[last] = index }
       parents.append(open.last ?? -1)
-      if ["(", "[", "{"].contains(token.text) { open.append(index) }
+      if Bracket(token.text) == .opening { open.append(index) }
     }
     let members = Set(file.declarations.map(\.tokens.startIndex))
     for function in file.functions {

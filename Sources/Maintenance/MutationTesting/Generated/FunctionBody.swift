@@ -121,24 +121,14 @@ struct FunctionBody: Sendable {
 }
 
 extension FunctionBody {
-  private static let openers: Set<String> = ["(", "[", "{"]
-  private static let closers: Set<String> = [")", "]", "}"]
-
   /// Returns the first matching index at the same nesting depth, or nil if the enclosing bracket
   /// closes first.
   func nextIndex(from index: Int, where predicate: (Int) -> Bool) -> Int? {
-    var depth = 0
-    for position in index..<max(index, lexemes.count) {
-      if depth == 0, predicate(position) { return position }
-      if Self.openers.contains(lexemes[position].text) { depth += 1 }
-      if Self.closers.contains(lexemes[position].text) { depth -= 1 }
-      if depth < 0 { return nil }
-    }
-    return nil
+    lexemes.dropFirst(index).firstIndex(outsideBrackets: \.text, where: predicate)
   }
 
   func closingBracket(of open: Int) -> Int? {
-    nextIndex(from: open + 1) { Self.closers.contains(lexemes[$0].text) }
+    lexemes.indices.contains(open) ? lexemes.closingBracket(for: open, text: \.text) : nil
   }
 
   /// Splits a list at its top-level commas.
@@ -160,8 +150,8 @@ extension FunctionBody {
     var start = index
     while start > 0 {
       let text = lexemes[start - 1].text
-      if Self.closers.contains(text) { depth += 1 }
-      if Self.openers.contains(text) { depth -= 1 }
+      if Bracket(text) == .closing { depth += 1 }
+      if Bracket(text) == .opening { depth -= 1 }
       if depth < 0 || (depth == 0 && stops.contains(text)) { break }
       start -= 1
     }
@@ -170,7 +160,7 @@ extension FunctionBody {
 
   func operand(after index: Int, stops: Set<String>) -> Range<Int>? {
     let boundary = nextIndex(from: index + 1) {
-      stops.contains(lexemes[$0].text) || Self.closers.contains(lexemes[$0].text)
+      stops.contains(lexemes[$0].text) || Bracket(lexemes[$0].text) == .closing
         || (beginsStatement($0) && $0 > index + 1)
     }
     let end = boundary ?? lexemes.count
