@@ -11,17 +11,10 @@ struct RoleChangeHistory<State: ElectionsContract> {
     case wait, link, rival, hiddenRival
   }
 
-  /// How requests to one peer fare.
-  private enum Link: String, CaseIterable {
-    case fast = "replies within 5 ms"
-    case slow = "takes 70 to 300 ms to reply"
-    case silent = "is silent, so its requests fail after 500 ms"
-  }
-
   private let history: RandomHistory
   private let harness: ServerHarness<State>
   private let followers: ModelFollowers
-  private let links: SharedVariable<[ServerID: Link]>
+  private let links: SharedVariable<[ServerID: ScriptedLink]>
   private var setup: SeededGenerator
   private var report: ServerReport = ServerReport(persistent: PersistentState())
   /// When S1 was first seen as the leader of its current term.
@@ -45,14 +38,10 @@ struct RoleChangeHistory<State: ElectionsContract> {
     let servers: Int = setup.pick(2, 3, 3, 3, 4, 5)
     let simulation: Simulation = history.simulation
     let followers = ModelFollowers(RaftTesting.peers(of: 1, clusterSize: servers))
-    let links = SharedVariable<[ServerID: Link]>([:])
+    let links = SharedVariable<[ServerID: ScriptedLink]>([:])
     harness = ServerHarness(simulation, servers: servers) { message, peer in
-      switch links.value[peer] ?? .fast {
-      case .fast:
-        followers.reply(message, peer, after: .milliseconds(1 + simulation.randomInt(below: 5)))
-      case .slow:
-        followers.reply(message, peer, after: .milliseconds(70 + simulation.randomInt(below: 231)))
-      case .silent: .unreachable()
+      links.value[peer, default: .fast].outcome(in: simulation, timeout: .milliseconds(500)) {
+        followers.reply(message, peer, after: $0)
       }
     }
     self.history = history
@@ -63,7 +52,7 @@ struct RoleChangeHistory<State: ElectionsContract> {
   }
 
   private mutating func performEvents() async throws {
-    if !setup.oneIn(4) { setLink(to: setup.pick(from: harness.peers), setup.pick(.silent, .slow)) }
+    if !setup.oneIn(4) { setLink(to: setup.pick(from: harness.peers), setup.pick(.down, .slow)) }
     for var rng in history.events {
       if report.role != .leader, !rng.oneIn(4) { try await timeOut(using: &rng) }
       try await perform(rng.pick(from: Event.allCases + [.wait, .rival]), using: &rng)
@@ -82,7 +71,7 @@ struct RoleChangeHistory<State: ElectionsContract> {
       let milliseconds: Int = rng.pick(5, 20, 60, 150, 550)
       history.record("\(milliseconds) ms pass")
       await harness.run(for: .milliseconds(milliseconds), pollInterval: .milliseconds(5))
-    case .link: setLink(to: rng.pick(from: harness.peers), rng.pick(from: Link.allCases + [.fast]))
+    case .link: setLink(to: rng.pick(from: harness.peers), rng.pick(.fast, .slow, .down, .fast))
     case .hiddenRival:
       let request: RequestVote = startRivalElection(using: &rng)
       history.record("\(request.candidateID) starts term \(request.term), but can't reach S1")
@@ -126,7 +115,7 @@ struct RoleChangeHistory<State: ElectionsContract> {
     return request
   }
 
-  private func setLink(to peer: ServerID, _ link: Link) {
+  private func setLink(to peer: ServerID, _ link: ScriptedLink) {
     history.record("from now on, \(peer) \(link.rawValue)")
     links.value[peer] = link
   }

@@ -127,15 +127,12 @@ extension ReadHistory {
   private func expectOwnTerms() throws {
     defer { checkedRequestCount = network.sentCount }
     for rpc in network.sent[checkedRequestCount...] {
-      guard rpc.request.base is AppendEntries || rpc.request.base is InstallSnapshot else {
-        continue
-      }
-      let append: AppendEntries? = rpc.request.base as? AppendEntries
-      let lastTerm: Term = append?.entries.last?.term ?? append?.prevLogTerm ?? 0
+      guard let request = LeaderRequest(rpc.request),
+        let flaw = request.flaw(hasWonTerm: termsWon.contains(request.term))
+      else { continue }
       try history.expect(
-        termsWon.contains(rpc.request.term) && lastTerm <= rpc.request.term, .ownTerm,
-        "S1 sent \(rpc.peer) a leader's request that it didn't build as the leader of that term.",
-        [Fact("terms won", termsWon.map(\.description).shortDescription)], expected: "no request",
+        false, .ownTerm, "S1 sent \(rpc.peer) \(flaw.description).",
+        [Fact("terms won", termsWon.map(\.description).shortDescription)], expected: flaw.expected,
         actual: rpc.request.shortDescription)
     }
   }

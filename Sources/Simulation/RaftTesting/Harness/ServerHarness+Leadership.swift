@@ -79,28 +79,14 @@ extension ServerHarness {
   private func flaw(
     in rpc: SentRPC<AnyMessage>, grace: Duration?
   ) -> (description: String, expected: String)? {
-    let term: Term = rpc.message.term
-    let lastTerm: Term
-    let commitIndex: LogIndex
-    if let request = rpc.message.base as? AppendEntries {
-      lastTerm = request.entries.last?.term ?? request.prevLogTerm
-      commitIndex = request.leaderCommit
-    } else if let request = rpc.message.base as? InstallSnapshot {
-      lastTerm = request.snapshot.lastIncludedTerm
-      commitIndex = request.snapshot.lastIncludedIndex
-    } else {
-      return nil
+    guard let request = LeaderRequest(rpc.message) else { return nil }
+    let term: Term = request.term
+    let stepDown: LeadershipRecord.StepDown? = leadership.value.stepDowns[term]
+    let hasWon: Bool = leadership.value.wins[term] != nil || wasElected(in: term)
+    if let flaw = request.flaw(hasWonTerm: hasWon, finalCommitIndex: stepDown?.commitIndex) {
+      return flaw
     }
-    guard leadership.value.wins[term] != nil || wasElected(in: term) else {
-      return ("a leader's request for term \(term), which it never won", "no request")
-    }
-    guard let stepDown = leadership.value.stepDowns[term] else { return nil }
-    if lastTerm > term || commitIndex > stepDown.commitIndex {
-      return (
-        "a request for term \(term) that it built after it had stepped down",
-        "no request, or one with the log and commitIndex that it had as the leader"
-      )
-    }
+    guard let stepDown else { return nil }
     // Once the server leads again, repeating an old request is no worse than a duplicated message.
     let hasWonAgain: Bool = leadership.value.wins.contains { $0.key > term && $0.value <= rpc.time }
     guard let grace, rpc.time > stepDown.time + grace, !hasWonAgain else { return nil }

@@ -45,15 +45,6 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     case interruption, idleCommands
   }
 
-  /// How requests to one peer fare.
-  enum Link: String, CaseIterable {
-    case fast = "replies within 5 ms"
-    case slow = "takes 70 to 300 ms to reply"
-    case erratic = "delays some of its replies by up to 300 ms"
-    case lossy = "loses some requests and replies"
-    case down = "is unreachable"
-  }
-
   /// The number of requests after which peers stop replying, so that a flood is reported with its
   /// events before it reaches the simulator's step limit. Large histories are exempt.
   static var maxRequestCount: Int { 20_000 }
@@ -69,7 +60,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   let followers: ModelFollowers
   /// The log that S1 recovered from its disk.
   let initialLog: Log
-  let links: SharedVariable<[ServerID: Link]>
+  let links: SharedVariable<[ServerID: ScriptedLink]>
   private var setup: SeededGenerator
   var report: ServerReport
   /// S1's log, including any entries that it has compacted.
@@ -112,7 +103,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
       )
     }
     let followers = ModelFollowers(peers, saved: Dictionary(uniqueKeysWithValues: states))
-    let links = SharedVariable<[ServerID: Link]>([:])
+    let links = SharedVariable<[ServerID: ScriptedLink]>([:])
     let simulation: Simulation = history.simulation
     let timeout: Duration = .milliseconds(kind == .interrupted ? 500 : setup.pick(30, 30, 500))
     let requestCount = SharedVariable(0)
@@ -121,14 +112,9 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
       if kind != .large, requestCount.value > Self.maxRequestCount {
         return .unreachable(after: .seconds(3_600))
       }
-      let link = links.value[peer] ?? .fast
-      let loss = link == .lossy ? simulation.randomInt(below: 4) : link == .down ? 0 : 2
-      if loss == 0 { return .unreachable(after: timeout) }
-      let isSlow = link == .slow || link == .erratic && simulation.randomInt(below: 2) == 0
-      let delay =
-        isSlow ? 70 + simulation.randomInt(below: 231) : 1 + simulation.randomInt(below: 5)
-      let reply = followers.reply(message, peer, after: .milliseconds(delay))
-      return loss == 1 ? .unreachable(after: timeout) : reply
+      return links.value[peer, default: .fast].outcome(in: simulation, timeout: timeout) { delay in
+        followers.reply(message, peer, after: delay)
+      }
     }
     (self.history, self.stage, self.kind, self.setup) = (history, stage, kind, setup)
     (self.followers, self.links) = (followers, links)
@@ -192,7 +178,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
         try await check()
       }
     case .link where !harness.peers.isEmpty:
-      setLink(to: rng.pick(from: harness.peers), rng.pick(from: Link.allCases + [.fast]))
+      setLink(to: rng.pick(from: harness.peers), rng.pick(from: ScriptedLink.allCases + [.fast]))
     case .takeover where !harness.peers.isEmpty: try await takeOver(using: &rng)
     case .race where hasRaces && !harness.peers.isEmpty && !isBusy:
       try await submit(count: rng.pick(1, 2), isRacing: true, using: &rng)
@@ -229,7 +215,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     try await check()
   }
 
-  private func setLink(to peer: ServerID, _ link: Link) {
+  private func setLink(to peer: ServerID, _ link: ScriptedLink) {
     history.record("from now on, \(peer) \(link.rawValue)")
     links.value[peer] = link
   }
@@ -313,7 +299,9 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
       history.record("500 ms pass")
       await runTimers(for: 500)
     }
-    if !links.value.isEmpty { history.record("from now on, every peer \(Link.fast.rawValue)") }
+    if !links.value.isEmpty {
+      history.record("from now on, every peer \(ScriptedLink.fast.rawValue)")
+    }
     links.value = [:]
     // The limit allows for a leader that backtracks and sends one entry per heartbeat.
     var rounds = 0
