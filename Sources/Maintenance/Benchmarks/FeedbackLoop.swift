@@ -36,12 +36,14 @@ struct FeedbackLoop {
     // The first compilation may have to fill the module cache.
     _ = try await timeBaseline()
     let defaultBuild: [Metric] = try await measureDefaultBuild()
+    let testLoop: [Metric] =
+      try await TestLoop(bench: bench, clone: clone, folder: folder).metrics()
     let earlierRetries: Int = bench.retryCount.value
     var swiftBuild: [Metric] = try await bench.retrying(after: SwiftPMCrash.self, measureSwiftBuild)
     let crashes: Int = bench.retryCount.value - earlierRetries
     swiftBuild.append(.errors("SwiftPM crashes that were retried", count: crashes))
     return [
-      .init(title: "feedback loop", figures: defaultBuild),
+      .init(title: "feedback loop", figures: defaultBuild + testLoop),
       .init(title: "feedback loop with Swift Build", figures: swiftBuild),
     ]
   }
