@@ -81,7 +81,9 @@ internal import Platform
     let reasons: [Products.Staleness] = [Self.commandsProduct, Self.ownProduct]
       .compactMap(products.staleness)
     guard let reason = reasons.first else { return folder.appending(path: Self.commandsProduct) }
-    announce(Self.notice(for: reason))
+    // If only the commands are out of date, an older version of this program has just said why.
+    let isHandedOver: Bool = reasons == [.newSources] || reasons == [.newToolchain]
+    announce(isHandedOver ? "Building the workbook's commands." : Self.notice(for: reason))
     let ownStamp: String? = FileStamp.stamp(forFile: executable.path)
     // The compiler's caches are full of the old path, and it rejects them with pages of errors.
     if reasons.contains(.moved) { try await builder.clean() }
