@@ -67,7 +67,8 @@ extension RandomHistory.Property {
   static let givesUp: Self = Self(
     "After its last attempt, the client returns nil: the outcome is unknown.", "7.4.gives-up")
   static let backsOff: Self = Self(
-    "While no server knows of a leader, the client backs off at least once per pass.",
+    "While no server knows of a leader, the client backs off at least once per pass, in which "
+      + "attempts that time out count too.",
     "7.4.backs-off")
   static let remembersLeader: Self = Self(
     "A request goes first to the server that handled the last request.", "7.4.caches-leader")

@@ -8,8 +8,10 @@ internal import Simulator
 extension ReadsChecks {
   @Checks static var readBatchingChecks: [Check] {
     Check(
-      "8.8.one-round", "Concurrent leadership checks share a round of heartbeats.", section: "§8",
-      call: "confirmLeadership()"
+      "8.8.one-round",
+      "Concurrent leadership checks share a round of heartbeats. The step counts as unwritten if "
+        + "they take turns or send too many, or if a lone one waits for the next regular round.",
+      section: "§8", call: "confirmLeadership()"
     ) { check in
       try check.runOnce { simulation in
         let harness = await ServerHarness<State>.leader(
