@@ -45,7 +45,7 @@ struct MutationReport: Hashable {
   init(_ lines: [String]) {
     var titles: [String] = []
     for line in lines {
-      if line.hasPrefix("Last full run: ") { lastFullRun = Revision(describedIn: line) }
+      if line.contains("Last full run: ") { lastFullRun = Revision(describedIn: line) }
       let cells = line.split(separator: "|").map(\.trimmed)
       if cells.first == "Chapter" { titles = cells }
       guard let chapter = cells.first.flatMap({ Int($0.prefix(while: \.isNumber)) }) else {
@@ -103,7 +103,8 @@ struct MutationReport: Hashable {
     return RecordedTable.table(Self.catalogTitles, rows)
       + Self.optionalTable(Self.locationTitles, locations)
       + Self.optionalTable(Self.generatedTitles, generated)
-      + (lastFullRun.map { ["", "Last full run: \($0)."] } ?? [])
+      // Only `certify --changed` needs this, so readers don't see it.
+      + (lastFullRun.map { ["", "<!-- Last full run: \($0). -->"] } ?? [])
   }
 
   /// Returns a blank line and a table of the chapters that have counts, if there are any.

@@ -34,7 +34,7 @@ import Testing
         == "| 2 Counter | 7 of 8 | 3 | 1 of 1 | 5 of 6 | commit `4567def`; behind the catalog |")
     #expect(lines[4] == "| 3 Elections | 9 of 9 | 0 | 0 of 0 | 0 of 0 | an unknown commit |")
     #expect(lines.dropLast(2).last == "| 2 Counter | 17 | 12 | 3 | 2 |")
-    #expect(lines.last == "Last full run: commit `0123abc`, with uncommitted changes.")
+    #expect(lines.last == "<!-- Last full run: commit `0123abc`, with uncommitted changes. -->")
     #expect(lines.count == 8 + Curriculum.chapters.count)
   }
 

@@ -4,8 +4,8 @@ import Testing
 /// The lists of releases and of unstable compiler features are complete.
 @Suite(.concurrent) struct CompleteListTests {
   @Test func `the docs list the same releases as the code`() throws {
-    let rows = try Page(".github/Releases.md").text.captures(of: #"(?m)^\| ([\d.]+ \| `\w+)` \|"#)
-    #expect(rows == Release.all.map { "\($0.version) | `\($0.commit)" })
+    let rows = try Page(".github/Releases.md").text.captures(of: #"(\d[\d.]+ \(`\w+)`\)"#)
+    #expect(rows == Release.all.map { "\($0.version) (`\($0.commit)" })
   }
 
   @Test(arguments: Release.all.map(\.version))
