@@ -130,7 +130,8 @@ extension RuleViolation {
     guard let stems = Self.laterWords[chapter] else { return nil }
     let values: [String] = mismatch.map { [$0.expected, $0.actual] } ?? []
     let texts: [String] =
-      [summary, rule.statement] + values + facts.flatMap { [$0.label, $0.value] }
+      [summary, rule.statement, rule.detail ?? ""] + values
+      + facts.flatMap { [$0.label, $0.value] }
     return texts.flatMap { $0.split { !$0.isLetter && $0 != "-" } }
       .first { stems.contains(where: $0.hasPrefix) }.map(String.init)
   }

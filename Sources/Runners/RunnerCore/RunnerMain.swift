@@ -118,6 +118,8 @@ extension RunnerMain {
       grader.checks(for: step, extraRuns: options.number(.runs, default: 0))
     }
     if checks.isEmpty { fail("This runner has no step \(step).", code: 64) }
+    let rules = StepRules(checks)
+    checks = checks.map { $0.quoting(rules) }
     if options[.engines] != nil { checks = checks.filter(\.isEngine) }
     if let id = options[.rule] { checks = checks.filter { $0.rules.contains { $0.id == id } } }
     if let trial = options[.trial] {
@@ -147,14 +149,9 @@ extension RunnerMain {
     let style: TextStyle = request.options.style
     let steps = Curriculum.chapter(request.chapter)?.steps ?? []
     return steps.filter { (request.step ?? $0.id) == $0.id }.flatMap { step -> [String] in
-      var seen: Set<String> = []
-      let rules = grader.checks(for: step.id, extraRuns: 0).flatMap(\.rules)
-        .filter { seen.insert($0.id).inserted }
-      if request.options[.format] == "ids" { return rules.map(\.id) }
-      let lines = rules.flatMap {
-        ["  - \($0.id)"] + style.wrapped("\($0.statement) (\($0.section))", indent: 4)
-      }
-      return [step.heading] + lines + [""]
+      let rules = StepRules(grader.checks(for: step.id, extraRuns: 0))
+      if request.options[.format] == "ids" { return rules.ids }
+      return [step.heading] + rules.lines(style: style) + [""]
     }
   }
 }

@@ -30,6 +30,7 @@ import Testing
     let result = process.result(
       for: Step(try #require(StepID(number)), "A step", ["first"]), file: "State.swift",
       source: source)
-    #expect(try #require(result.violation).rule.statement.contains(advice))
+    let quoted: Rule = try #require(result.violation).rule
+    #expect((quoted.detail ?? quoted.statement).contains(advice))
   }
 }

@@ -50,7 +50,7 @@ import Testing
     let violation: RuleViolation = try #require(failure.violation)
     var essentials: [String] = ["✗ \(failure.step.heading)"]
     if failure.puzzleReport == nil {
-      essentials.append(violation.rule.statement)
+      essentials.append(violation.rule.detail ?? violation.rule.statement)
       if violation.mismatch != nil { essentials += ["expected", "actual"] }
     }
     if let position = failure.position { essentials.append(console.style.location(position)) }
@@ -65,7 +65,9 @@ import Testing
     style.testCommand = .withChapter
     var essentials: [String] = ["✗ \(failure.step.heading)", violation.summary]
     // A puzzle's table takes the place of the rule and the values.
-    if failure.puzzleReport == nil { essentials.append(violation.rule.statement) }
+    if failure.puzzleReport == nil {
+      essentials.append(violation.rule.detail ?? violation.rule.statement)
+    }
     if let mismatch = violation.mismatch, failure.puzzleReport == nil {
       essentials += [
         "expected \(mismatch.expected.prefix(40))", "actual \(mismatch.actual.prefix(40))",

@@ -103,14 +103,11 @@ extension ElectionTransitions {
       )
       .when(\.concedesElection)
       // A server that wins without having counted the rejection has the wrong quorum.
-      TransitionRule(
-        "3.5.majority", "§5.2",
-        "A candidate needs votes from more than half of all servers, including itself."
-      )
-      .when { !$0.call.reply.voteGranted }
-      .whenOutcome { $0.after.role == .leader && $0.after.votes == $0.before.votes }
-      .then(.role, is: .candidate)
-      .summary { "\($0.serverID) became the leader with votes from \($0.before.votes.listed)." }
+      majorityRule
+        .when { !$0.call.reply.voteGranted }
+        .whenOutcome { $0.after.role == .leader && $0.after.votes == $0.before.votes }
+        .then(.role, is: .candidate)
+        .summary { "\($0.serverID) became the leader with votes from \($0.before.votes.listed)." }
       TransitionRule(
         "3.5.granted-only", "§5.2",
         "A rejection doesn't count as a vote, and changes nothing."
@@ -128,20 +125,17 @@ extension ElectionTransitions {
       )
       .when { $0.isValidVote && $0.after.role == .candidate }
       .then(.votes, is: \.expectedVotes)
-      TransitionRule(
-        "3.5.majority", "§5.2",
-        "A candidate wins with votes from more than half of all servers, including itself."
-      )
-      .when(\.isValidVote)
-      .then(.role) { $0.winsElection ? .leader : .candidate }
-      .stating("Counting a vote or winning doesn't change the server's own term or vote.")
-      .then(.currentTerm, is: \.before.currentTerm)
-      .then(.votedFor, is: \.before.votedFor)
-      .summary {
-        $0.after.role == .leader
-          ? "\($0.serverID) became the leader with votes from \($0.expectedVotes.listed)."
-          : "\($0.serverID) has votes from \($0.expectedVotes.listed), but isn't the leader."
-      }
+      majorityRule
+        .when(\.isValidVote)
+        .then(.role) { $0.winsElection ? .leader : .candidate }
+        .stating("Counting a vote or winning doesn't change the server's own term or vote.")
+        .then(.currentTerm, is: \.before.currentTerm)
+        .then(.votedFor, is: \.before.votedFor)
+        .summary {
+          $0.after.role == .leader
+            ? "\($0.serverID) became the leader with votes from \($0.expectedVotes.listed)."
+            : "\($0.serverID) has votes from \($0.expectedVotes.listed), but isn't the leader."
+        }
       TransitionRule(
         "3.5.becomes-leader", "§5.2",
         "A candidate that wins calls becomeLeader(), which fires the heartbeat timer."
@@ -178,6 +172,12 @@ extension ElectionTransitions {
       $0.becomesFollower(inTerm: \.call.reply.term)
     }
     .then(where: { $0.call.reply.term <= $0.before.currentTerm }) { $0.changesNothing() }
+  }
+
+  private static var majorityRule: TransitionRule<VoteReplyCall> {
+    TransitionRule(
+      "3.5.majority", "§5.2",
+      "A candidate wins with votes from more than half of all servers, including itself.")
   }
 }
 

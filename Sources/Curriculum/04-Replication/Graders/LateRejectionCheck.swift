@@ -10,8 +10,7 @@ extension ReplicationChecks {
   /// the leader's batches, its no-op, and its use of hints, so this check varies all that it can.
   static var lateRepliesCheck: Check {
     Check(
-      "4.5.catches-up",
-      "A follower gets every entry, however far behind it is and however late its replies arrive.",
+      "4.5.catches-up", "That holds however late its replies arrive.",
       section: "§5.3", call: "receive(reply, from: peer, to: request)"
     ) { check in
       for commands in unevenCommands + [Array(repeating: "a", count: 7)] {

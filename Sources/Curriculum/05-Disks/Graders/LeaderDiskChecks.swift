@@ -283,7 +283,7 @@ extension DisksChecks {
       }
     }
 
-    State.keepsUpWithSlowDisk(rule: "5.11.group-commit").onViolation {
+    State.keepsUpWithSlowDisk(rule: "5.11.group-commit").asDetail().onViolation {
       throw IncompleteStep(
         "Calls to persist() share fsyncs, but their queue doesn't drain. With a new entry every "
           + "5 ms and an fsync that takes 20 ms, a call was still waiting after 150 ms.")

@@ -64,7 +64,8 @@ extension RandomHistory.Property {
     in: "canChangeConfiguration")
   static let waits: Self = Self(
     "A new server can't join while its log is behind.", section: "dissertation, §4.2.1",
-    ids: ["10.4.fast-round"], in: "catchUp")
+    ids: ["10.4.fast-round"], in: "catchUp"
+  ).asDetail()
   static let member: Self = Self(
     "A server is a member as soon as its latest configuration includes it.",
     section: "dissertation, §4.2.2", ids: ["10.5.member"], in: "canCampaign")
@@ -180,7 +181,8 @@ extension RandomHistory.Property {
     ids: ["10.11.late-reply"], in: "recordAck")
   static let jointUnderLoad: Self = Self(
     "A leader completes a joint change even while commands keep arriving.", section: "§6",
-    ids: ["10.10.cluster"], in: "leaveJointConfiguration")
+    ids: ["10.10.cluster"], in: "leaveJointConfiguration"
+  ).asDetail()
   static let noEntry: Self = Self(
     "A read adds nothing to the log.", section: "dissertation, §6.4", ids: ["10.11.no-entry"],
     in: "usesReadIndex")

@@ -62,18 +62,18 @@ package struct ForbiddenAPI: Sendable {
     "injected.randomness",
     "Don't use the system's randomness, because it makes runs impossible to reproduce.",
     section: "chapter 1, injected dependencies")
-  static let hashRule = Rule(
-    randomnessRule.id,
-    "Hash values differ from one process to the next, so they can't go in files or messages.",
+  static let hashRule: Rule = randomnessRule.detailed(
+    by: "Hash values differ from one process to the next, so they can't go in files or messages.",
     section: "Swift's documentation for Hasher")
   static let threadsRule = Rule(
-    "injected.threads", "Pass blocking work to threads.run instead of starting your own threads.",
+    "injected.threads", "Don't use the system's threads, queues or locks.",
     section: "chapter 1, injected dependencies")
 
-  /// Returns `rule` reworded to match the dependencies that the step's chapter injects.
+  /// Returns `rule` with a detail about the dependencies that the step's chapter injects.
   static func rule(_ rule: Rule, step: StepID) -> Rule {
-    let statement: String? =
+    let detail: String? =
       switch (rule, step.chapter) {
+      case (threadsRule, 1): "Pass blocking work to threads.run."
       case (_, 1): nil
       case (timeRule, 2):
         "This chapter doesn't need a clock. A waiting task is resumed by the task it's waiting for."
@@ -89,15 +89,14 @@ package struct ForbiddenAPI: Sendable {
       case (timeRule, 8):
         "A server keeps time only with its injected timers and its lease's clock."
       case (randomnessRule, 2):
-        "Random values make runs impossible to reproduce. If you need unique IDs, use a counter."
+        "If you need unique IDs, use a counter."
       case (threadsRule, 2):
-        "No step needs a system thread or lock. An actor already runs one task at a time, and "
-          + "lastTicket.withLock synchronizes threads."
+        "An actor already runs one task at a time, and lastTicket.withLock synchronizes threads."
       case (threadsRule, _):
-        "No step needs a system thread or lock. Use tasks, and let Swift isolate them."
+        "Use tasks, and let Swift isolate them."
       default: nil
       }
-    return statement.map { Rule(rule.id, $0, section: "chapter \(step.chapter)") } ?? rule
+    return detail.map { rule.detailed(by: $0) } ?? rule
   }
 
   /// Returns what the step's code should write instead of sleeping on the system clock.

@@ -72,13 +72,23 @@ extension RandomHistory {
     /// The learner's functions that are responsible for it, most likely first.
     private var functions: [String]
     /// Its rule IDs, at most one per step. Any other step reports it as `N.k.history`.
+    ///
+    /// It declares them if a history lists it. Otherwise its statement is one of their details.
     private var ids: [String]
+    private var isDetail: Bool = false
 
     package init(_ statement: String, section: String, ids: [String] = [], in functions: String...)
     {
       (self.statement, self.section, self.ids, self.functions) = (
         statement, section, ids, functions
       )
+    }
+
+    /// Marks a listed property's statement as a detail of a rule that's declared elsewhere.
+    package func asDetail() -> Self {
+      var copy: Self = self
+      copy.isDetail = true
+      return copy
     }
 
     /// Returns this property with `functions` as its most likely causes.
@@ -109,7 +119,8 @@ extension RandomHistory {
     func id(at step: StepID) -> String? { ids.first { $0.hasPrefix("\(step).") } }
 
     func rule(at step: StepID) -> Rule {
-      Rule(id(at: step) ?? "\(step).history", statement, section: section)
+      let rule = Rule(id(at: step) ?? "\(step).history", statement, section: section)
+      return isDetail ? rule.asDetail() : rule
     }
   }
 }
@@ -124,15 +135,18 @@ extension Check {
   /// and call only the code of that step and earlier ones.
   ///
   /// - Parameters:
-  ///   - statement: What `rules` prints. A failure shows the property that was violated instead.
+  ///   - detail: What `rules` adds. A failure shows the property that was violated instead.
   ///   - length: The number of events in the longest history.
   ///   - properties: Those that have a rule ID of their own, so that `rules` can list them too.
   package static func randomHistories(
-    step: StepID, _ statement: String, call: String, count: Int, length: Int,
+    step: StepID, _ detail: String, call: String, count: Int, length: Int,
     properties: [RandomHistory.Property] = [],
     _ body: @escaping @Sendable (RandomHistory) async throws -> Void
   ) -> Check {
-    let rule = Rule("\(step).history", statement, section: "random histories")
+    let rule = Rule(
+      "\(step).history", "The rules so far hold in any sequence of events.",
+      section: "random histories"
+    ).detailed(by: detail)
     let context = CheckContext(rule: rule, call: call)
     @Sendable func history(_ seed: Int) -> HistoryRun {
       var rng = SeededGenerator(seed: UInt64(seed))

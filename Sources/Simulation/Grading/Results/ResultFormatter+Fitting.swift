@@ -61,13 +61,14 @@ private struct Essentials {
   private let headline: [String]
   private var summary: [String] = []
   private var rule: [String] = []
+  private var detail: [String] = []
   /// The lines of the expected value, and those of the actual one.
   private var values: [[String]] = []
   private var place: [String]
   private var ending: [String]
   private let style: TextStyle
 
-  var lines: [String] { headline + summary + rule + values.joined() + place + ending }
+  var lines: [String] { headline + summary + rule + detail + values.joined() + place + ending }
 
   init(of failure: StepResult, style: TextStyle, ending: [String]) {
     self.style = style
@@ -77,14 +78,19 @@ private struct Essentials {
     guard let violation = failure.violation else { return }
     summary = style.wrapped(violation.summary, indent: 9)
     rule = ResultFormatter.rule(of: violation, for: failure, style: style)
+    detail = ResultFormatter.detail(of: violation, style: style)
     values = ResultFormatter.facts(of: violation, style: style)
   }
 
   /// Removes the least important part, and returns false if there's nothing left to remove.
   mutating func shorten() -> Bool {
     if shortenValue(longerThan: Self.usualValueLength) { return true }
-    // The rule is worth more than the end of a sentence that the values mostly repeat.
-    if summary.count > 1 {
+    if !detail.isEmpty {
+      // The detail is about the value that's wrong, so it takes the rule's place.
+      rule = detail
+      detail = []
+    } else if summary.count > 1 {
+      // The rule is worth more than the end of a sentence that the values mostly repeat.
       summary = withoutLastLine(summary)
     } else if !rule.isEmpty {
       rule = []

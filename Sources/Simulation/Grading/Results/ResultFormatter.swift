@@ -108,7 +108,7 @@ public enum ResultFormatter {
     of violation: RuleViolation, for result: StepResult, style: TextStyle
   ) -> [String] {
     var lines = style.wrapped(violation.summary, indent: 9)
-    lines += rule(of: violation, for: result, style: style)
+    lines += rule(of: violation, for: result, style: style) + detail(of: violation, style: style)
     lines += facts(of: violation, style: style).joined()
     if !violation.trace.isEmpty {
       let table = TraceTable(
@@ -130,6 +130,10 @@ public enum ResultFormatter {
     let prefix = result.status == .failed ? "" : "The grader was checking this rule: "
     return style.wrapped(
       "\(prefix)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
+  }
+
+  static func detail(of violation: RuleViolation, style: TextStyle) -> [String] {
+    violation.rule.detail.map { style.wrapped($0, indent: 9) } ?? []
   }
 
   /// Returns how many events to show. Long ones wrap, and would push the location off the screen.

@@ -2,42 +2,6 @@ package import Contracts
 public import Simulator
 public import Tracing
 
-/// A requirement that a step's code must meet.
-public struct Rule: Hashable, Codable, Sendable {
-  /// The step number and a name, such as "1.3.order". Mutants refer to rules by this ID.
-  public let id: String
-  /// The rule as it's shown to the learner. It describes the correct behavior, not the bug.
-  public let statement: String
-  /// The rule's source in the paper or the workbook, such as "§5.2".
-  public let section: String
-
-  public init(_ id: String, _ statement: String, section: String) {
-    self.id = id
-    self.statement = statement
-    self.section = section
-  }
-
-  /// The step that the ID starts with, or nil for a rule that applies to every step.
-  package var step: StepID? { StepID(prefixOf: id) }
-
-  /// The IDs that any step can report.
-  package static var generalIDs: [String] {
-    [
-      ForbiddenAPI.timeRule, ForbiddenAPI.randomnessRule, ForbiddenAPI.threadsRule,
-      ForbiddenAPI.isolationRule, ForbiddenAPI.terminationRule,
-    ].map(\.id) + ["grader.crashed"]
-  }
-
-  package func violation(
-    _ summary: String, _ facts: [Fact] = [], expected: String, actual: String,
-    at time: Duration? = nil, showsClientOperations: Bool = false
-  ) -> RuleViolation {
-    var violation = RuleViolation(self, summary, facts: facts, expected: expected, actual: actual)
-    (violation.time, violation.showsClientOperations) = (time, showsClientOperations)
-    return violation
-  }
-}
-
 /// A labeled line of context in a failure message, such as the request that a server received.
 public struct Fact: Hashable, Codable, Sendable {
   public let label: String

@@ -127,12 +127,12 @@ package struct HeartbeatChecks<State: ServerContract> {
 
   /// Detects a request built inside a child task, which may run after the leader has stepped down.
   package var sendsOwnTerm: Check {
-    makeCheck(
-      "own-term",
-      "A request must be built while its sender is still the leader, and carry that term"
-        + (hasLog ? " and entries from the log that it had then." : "."),
-      section: "§5.1"
-    ) { check in
+    let check: Check = ownTermCheck
+    return hasLog ? check.detailed(by: "Its entries come from the log that it had then.") : check
+  }
+
+  private var ownTermCheck: Check {
+    makeCheck("own-term", Rule.sendsAsLeaderStatement, section: "§5.1, §5.2") { check in
       let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
       try check.exploreSchedules(exhaustiveClusterSize: 3, sampledClusterSize: 5) {
         simulation, servers in

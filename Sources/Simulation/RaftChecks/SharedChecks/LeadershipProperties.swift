@@ -1,10 +1,16 @@
 package import Grading
 
+extension Rule {
+  /// The statement of each step's rule about requests that a former leader builds.
+  package static let sendsAsLeaderStatement: String =
+    "A request must be built while its sender is the leader, and carry that term. A task may run "
+    + "after the server has stepped down."
+}
+
 /// What must hold however a leader's tasks are interrupted.
 extension RandomHistory.Property {
   package static let sendsAsLeader: Self = Self(
-    "A request must be built while its sender is still the leader. By the time a task runs or "
-      + "resumes, the server may have stepped down.", section: "§5.1, §5.2",
+    Rule.sendsAsLeaderStatement, section: "§5.1, §5.2",
     ids: ["3.7.own-term", "4.9.sends-as-leader", "9.7.own-term"], in: "heartbeatIntervalElapsed")
   package static let keepsWorking: Self = Self(
     "After any timeouts and changes of leader, a server can still win an election and lead.",
