@@ -1,5 +1,3 @@
-package import Contracts
-
 /// A requirement that a step's code must meet.
 ///
 /// Each ID is declared with one statement, which `rules` prints and every failure quotes.
