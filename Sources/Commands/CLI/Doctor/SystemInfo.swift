@@ -27,6 +27,7 @@ struct SystemInfo: Sendable {
   static let runtimeSymbols: [String] = [
     "swift_task_enqueueGlobal_hook", "swift_task_enqueueMainExecutor_hook",
     "swift_task_getMainExecutor_hook", "swift_task_isCurrentExecutorWithFlags",
+    "swift_task_getJobTaskId",
   ]
 
   static func collect(in context: CommandContext) async -> SystemInfo {

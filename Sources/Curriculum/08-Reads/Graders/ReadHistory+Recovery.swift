@@ -9,7 +9,8 @@ internal import Tracing
 extension ReadHistory {
   func recover() async throws {
     // Calls begin in step 8.3, and a server that isn't the leader can reject them at once.
-    if step >= 3, stage != .nonLeader {
+    // Calls that share a round have had it confirmed, and then a lease answers the last one.
+    if step >= 3, stage != .nonLeader, stage != .sharing {
       Situation.isReached("a call is pending", if: !calls.isEmpty)
     }
     guard let newest = calls.last else { return }

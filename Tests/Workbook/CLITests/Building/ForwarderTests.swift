@@ -32,6 +32,7 @@ import Testing
         [ "$2" != --show-bin-path ] || { echo "$PWD/$products"; exit; }
         [ "$1" != package ] || { echo clean >>builds; exit; }
         echo "$1 $3$CHAPTER" >>builds
+        [ "$3" != workbook ] || [ ! -e relinks ] || touch $products/workbook
         [ "$3" = subcommands ] || exit 0
         [ ! -e broken ] || { echo 'error: it is broken'; exit 1; }
         printf '#!/bin/sh\\necho %s "$@"\\n' "$(cat Sources/version)" >$products/subcommands
@@ -84,6 +85,19 @@ import Testing
       #expect(lines == ["first hint a b"])
     }
     #expect(clone.workbook.builds == Self.oneBuild)
+  }
+
+  @Test func `a change is announced once, even if it replaces the forwarder`() async throws {
+    let clone = try await Clone()
+    defer { clone.workbook.remove() }
+    try await clone.run()
+    try clone.workbook.write("second", to: "Sources/version")
+    try clone.workbook.write("", to: "relinks")
+    #expect(
+      try await clone.run("workbook") == [
+        "The workbook has changed, so its commands are being rebuilt.",
+        "Building the workbook's commands.", "second hint a b",
+      ])
   }
 
   @Test(arguments: [
