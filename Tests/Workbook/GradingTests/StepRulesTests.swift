@@ -2,7 +2,7 @@ import Testing
 
 @testable import Grading
 
-struct StepRulesTests {
+@Suite(.concurrent) struct StepRulesTests {
   private static let declared = Rule("1.1.order", "Files are read in order.", section: "§1")
   private static let other = Rule("1.1.order", "So are empty files.", section: "§2")
   private static let checks: [Check] = [failing(with: other).asDetail(), failing(with: declared)]

@@ -165,8 +165,9 @@ extension ChapterDiff {
     var rows: [String] = []
     var prefix: String = "    \(sign) "
     var rest: Substring = code[...]
-    while rest.count > style.width - prefix.count {
-      let row: Substring = rest.prefix(max(1, style.width - prefix.count) + 1)
+    var room: Int { max(1, style.width - prefix.count) }
+    while !rest.dropFirst(room).isEmpty {
+      let row: Substring = rest.prefix(room + 1)
       // Only a word that's too long for a row of its own is split.
       let space: String.Index? = row.drop { $0 == " " }.lastIndex(of: " ")
       let end: String.Index = space ?? row.index(before: row.endIndex)

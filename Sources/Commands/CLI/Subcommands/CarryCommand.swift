@@ -32,10 +32,11 @@ extension Subcommand {
     ]
   ) { arguments, context in
     if arguments.has("--solution") {
-      let number: String = (try? arguments.chapter()).map { "\($0.number)" } ?? "<chapter>"
+      let number: Int = (try? arguments.chapter())?.number ?? 4
+      let undo: String = context.console.style.line("carry \(number) --undo")
       throw UsageError(
         "'carry' copies only your own code, so nothing was changed. To go back to the solution's "
-          + "functions, run `\(context.console.style.line("carry \(number) --undo"))`.")
+          + "functions in chapter \(number), run `\(undo)`.")
     }
     try arguments.reject("--undo", with: "--adapt")
     let chapter = try arguments.chapter()

@@ -10,7 +10,8 @@ extension ReadsChecks {
     Check(
       "8.8.one-round",
       "Concurrent leadership checks share a round of heartbeats. The step counts as unwritten if "
-        + "they take turns or send too many, or if a lone one waits for the next regular round.",
+        + "they take turns or send too many, or if a lone one waits for the next regular round. "
+        + "It may do that while another read is waiting for its index to be applied.",
       section: "§8", call: "confirmLeadership()"
     ) { check in
       try check.runOnce { simulation in

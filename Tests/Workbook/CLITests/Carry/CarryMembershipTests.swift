@@ -61,7 +61,7 @@ import Testing
     let answer: String = try TestWorkbook.solution(of: chapter)
     try workbook.write(answer, to: chapter.statePath)
     #expect(await workbook.run(line) != 0)
-    #expect(workbook.errors.text.contains(/carry (4|<chapter>) --undo/))
+    #expect(workbook.errors.text.contains("carry 4 --undo"))
     #expect(try workbook.read(chapter.statePath) == answer)
     #expect(await workbook.run("carry 4 --undo", with: FakeEvaluator()) == 0)
     #expect(try workbook.read(chapter.statePath) == answer)

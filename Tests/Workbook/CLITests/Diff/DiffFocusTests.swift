@@ -21,7 +21,7 @@ import Testing
   ) throws -> [String] {
     let solution: ReferenceSolution = try SolutionSet.current.reference(for: snapshots)
     var diff = ChapterDiff(chapter: snapshots, learner: answer, solution: solution)
-    diff.blamedKeys = Set(solution.regions.filter { $0.function == name }.map(\.declaration.key))
+    diff.blamedKeys = Set(solution.regions.map(\.declaration).filter { $0.name == name }.map(\.key))
     return diff.lines(
       for: snapshots.steps.first { $0.id == step }, style: TextStyle(width: width, usesColor: false)
     )
@@ -55,8 +55,8 @@ import Testing
     }
     for (name, other) in [("recover", "replay"), ("replay", "recover")] {
       let headings: [String] = try lines(of: "9.6", for: answer, blaming: name)
-        .filter { ["  recover", "  replay"].contains($0) }
-      #expect(headings == ["  \(name)", "  \(other)"])
+        .compactMap { $0.prefixMatch(of: /[ ]{2}(recover|replay)\b/).map { String($0.1) } }
+      #expect(headings == [name, other])
     }
   }
 

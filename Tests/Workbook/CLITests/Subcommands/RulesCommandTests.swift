@@ -45,7 +45,7 @@ import Testing
   @Test func `a chapter's tolerances appear only with their own steps`() async throws {
     let text: String = try await output(of: "rules 1")
     #expect(text.contains(Self.first + "1.2 Concurrent reads\n"))
-    #expect(text.hasSuffix(Self.last))
+    #expect(text.contains(Self.last + "Every step\n  - injected.clock\n"))
     #expect(text.ranges(of: "Also accepted").count == 2)
     #expect(!text.contains("The introduction."))
   }
