@@ -172,6 +172,21 @@ import Testing
     #expect(screen(of: result).contains("\n    Your servers \(outcome)\n"))
   }
 
+  @Test func `servers that lose an entry are sent to the chapter's check, but only once`()
+    async throws
+  {
+    try write(["isUpToDate": "true"])
+    let note: String = "Note: your own servers fail on these moves."
+    #expect(await workbook.run("check 4.12", in: context) == 0)
+    #expect(
+      workbook.output.text.collapsingWhitespace
+        .contains("\(note) Run `swift run workbook check 4` to find the bug."))
+
+    #expect(await workbook.run("check 4", in: context) == 1)
+    #expect(workbook.output.text.contains("Next: fix 4.1 The election restriction."))
+    #expect(workbook.output.text.ranges(of: note).count == 1)
+  }
+
   @Test func `an answer without the puzzles is told how to add them`() async throws {
     let old: String = solution.text.replacing(/(?s)\/\/\/ Three puzzles.*?\n}\n\n/, with: "")
     try #require(!old.contains("Puzzle"))
