@@ -110,13 +110,20 @@ package struct GradingSession: Sendable {
   ///
   /// - Returns: The step's result, after that of the first such step that now fails, if any.
   package func gradeWithWaitingSteps(_ step: Step) async throws -> [StepResult] {
-    var result: StepResult = try await grade(step)
-    guard target == .learner, result.status == .passed else { return [result] }
-    let verdicts: [StepResult] = try await showingProgress(after: [result]) { progress in
-      try await launcher.grade(chapter, steps: chapter.steps(waitingFor: step), target: target) {
-        progress.add($0)
-      }
+    guard target == .learner else { return [try await grade(step)] }
+    let (verdict, verdicts): (StepResult, [StepResult]) = try await showingProgress { progress in
+      // These start at once to save time. Returning without them cancels them.
+      async let waiting: [StepResult] = launcher.grade(
+        chapter, steps: chapter.steps(waitingFor: step), target: target)
+      let verdict: StepResult = try await launcher.grade(step, of: chapter, target: target)
+      progress.add(verdict)
+      guard verdict.status == .passed else { return (verdict, []) }
+      let verdicts: [StepResult] = try await waiting
+      for earlier in verdicts { progress.add(earlier) }
+      return (verdict, verdicts)
     }
+    guard verdict.status == .passed else { return [try await explainAlone(verdict, rule: nil)] }
+    var result: StepResult = verdict
     guard let failure = verdicts.first(where: \.isFailure) else {
       result.stepsToWrite = try await launcher.stepsToWrite(of: chapter, afterPassing: step)
       return [result]
@@ -129,18 +136,23 @@ package struct GradingSession: Sendable {
   private func gradeAndExplain(_ step: Step, rule: String?) async throws
     -> (verdict: StepResult, explained: StepResult)
   {
-    var investigation: Investigation = investigation
-    investigation.launcher = launcher(for: rule)
     let verdict: StepResult = try await showingProgress { progress in
-      let verdict = try await investigation.launcher.grade(step, of: chapter, target: target)
+      let verdict = try await launcher(for: rule).grade(step, of: chapter, target: target)
       progress.add(verdict)
       return verdict
     }
-    guard explains, verdict.isFailure else { return (verdict, verdict) }
+    return (verdict, try await explainAlone(verdict, rule: rule))
+  }
+
+  /// Explains the verdict of a step that was graded without the rest of its chapter.
+  private func explainAlone(_ verdict: StepResult, rule: String?) async throws -> StepResult {
+    guard explains, verdict.isFailure else { return verdict }
+    var investigation: Investigation = investigation
+    investigation.launcher = launcher(for: rule)
     if rule == nil { await investigation.otherSteps.add([verdict]) }
     return try await lookingForBug {
       let explained: StepResult = await FailureExplainer(investigation).explain(verdict)
-      return (verdict, await NextStepFinder(self.investigation).directing(explained))
+      return await NextStepFinder(self.investigation).directing(explained)
     }
   }
 
