@@ -39,11 +39,11 @@ struct TestLoop {
     let command: [String] = environment + ["swift", "test", "--filter", Self.step]
     var baselines: [Duration] = []
     var times: [Duration] = []
-    for _ in 0...Self.rounds {
+    for round in 0...Self.rounds {
       let code: String = "func answer() -> Int { \(FeedbackLoop.uniqueNumber()) }\n"
       try empty.write(code, to: "Sources/Empty/Empty.swift")
       baselines.append(try await time(["swift", "test"], in: empty))
-      try save(edit)
+      try save(methodCount: edit == .method ? round : 0)
       times.append(try await time(command, in: clone))
     }
     let baseline: Duration = Array(baselines.dropFirst()).median
@@ -55,10 +55,11 @@ struct TestLoop {
       table: "Edit to a step's test")
   }
 
-  private func save(_ edit: Edit) throws {
+  /// Each round needs one more method, since renaming one recompiles much less.
+  private func save(methodCount: Int) throws {
     var code: String = try FeedbackLoop.editing(step: Self.step, in: clone.solution(of: chapter))
-    if edit == .method {
-      code += "\nextension State {\n  func helper\(FeedbackLoop.uniqueNumber())() {}\n}\n"
+    for number in 0..<methodCount {
+      code += "\nextension State {\n  func helper\(number)() {}\n}\n"
     }
     try clone.write(code, to: chapter.statePath)
   }
