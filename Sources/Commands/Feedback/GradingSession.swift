@@ -112,13 +112,14 @@ package struct GradingSession: Sendable {
   package func gradeWithWaitingSteps(_ step: Step) async throws -> [StepResult] {
     guard target == .learner else { return [try await grade(step)] }
     let (verdict, verdicts): (StepResult, [StepResult]) = try await showingProgress { progress in
-      // These start at once to save time. Returning without them cancels them.
+      // To save time, these start at once, and the later, slower ones first. Returning without
+      // them cancels them.
       async let waiting: [StepResult] = launcher.grade(
-        chapter, steps: chapter.steps(waitingFor: step), target: target)
+        chapter, steps: chapter.steps(waitingFor: step).reversed(), target: target)
       let verdict: StepResult = try await launcher.grade(step, of: chapter, target: target)
       progress.add(verdict)
       guard verdict.status == .passed else { return (verdict, []) }
-      let verdicts: [StepResult] = try await waiting
+      let verdicts: [StepResult] = try await waiting.reversed()
       for earlier in verdicts { progress.add(earlier) }
       return (verdict, verdicts)
     }

@@ -36,6 +36,14 @@ import Testing
     #expect(screen.contains("Next: fix 3.3") && !screen.contains("Passed."))
   }
 
+  @Test func `a step that fails is shown alone, even if an earlier one fails too`() async throws {
+    let lines: String = "    votedFor = nil\n    role = .follower"
+    #expect(try await check("3.1", deleting: lines).screen.contains("✗ 3.1"))
+    let (exitCode, screen) = try await check("3.2", deleting: lines)
+    #expect(exitCode == 1)
+    #expect(screen.contains("✗ 3.2") && !screen.contains("✗ 3.1"))
+  }
+
   @Test func `earlier steps that still pass aren't listed, and no written step is next`()
     async throws
   {
