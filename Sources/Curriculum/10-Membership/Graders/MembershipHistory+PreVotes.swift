@@ -89,7 +89,7 @@ extension MembershipHistory {
       }
     }
     await harness.wait(for: .milliseconds(2))
-    if !isTimeout { try checkRequests(after: count) }
+    if !isTimeout { try checkRequests(after: count, hasWon: result[1]?.wins == true) }
     if isTimeout { try await history.expectSameVote(in: harness.server.report, as: before) }
     let asked: [ServerID] = peers
     var (expected, interruption) = (before, nil as RandomHistory.Property?)
@@ -170,7 +170,7 @@ extension MembershipHistory {
     return .abandons
   }
 
-  private func checkRequests(after count: Int) throws {
+  private func checkRequests(after count: Int, hasWon: Bool) throws {
     let sent = harness.network.sentRPCs.dropFirst(count)
     let expected = PreVote(
       term: report.currentTerm, candidateID: 1, lastLogIndex: LogIndex(terms.count),
@@ -180,9 +180,18 @@ extension MembershipHistory {
         rpc.message == AnyMessage(expected), .question, "S1 sent \(rpc.peer) the wrong request.",
         expected: AnyMessage(expected).shortDescription, actual: rpc.message.shortDescription)
     }
+    // With an earlier round's grants, a call can win and cancel its requests before they're sent.
+    let isRepeat: Bool = harness.network.sentRPCs.prefix(count).contains {
+      ($0.message.base as? PreVote)?.term == expected.term
+    }
+    let reusesGrants: Bool = hasWon && sent.isEmpty && isRepeat
+    let property: RandomHistory.Property = reusesGrants ? .fromScratch : .question
+    let summary: String =
+      reusesGrants
+      ? "`requestPreVotes()` returned true without asking any server in this round."
+      : "S1 asked the wrong servers for pre-votes, or didn't ask them all concurrently."
     try history.expect(
-      latest.isJoint ? .jointPreVote : .question,
-      "S1 asked the wrong servers for pre-votes, or didn't ask them all concurrently.", facts,
+      latest.isJoint ? .jointPreVote : property, summary, facts,
       equal: ComparedValue("asked", expected: Set(peers), actual: Set(sent.map(\.peer))) {
         $0.listed
       })
