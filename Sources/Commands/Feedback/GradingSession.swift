@@ -111,20 +111,21 @@ package struct GradingSession: Sendable {
   /// - Returns: The step's result, after that of the first such step that now fails, if any.
   package func gradeWithWaitingSteps(_ step: Step) async throws -> [StepResult] {
     guard target == .learner else { return [try await grade(step)] }
-    let (verdict, verdicts): (StepResult, [StepResult]) = try await showingProgress { progress in
-      // To save time, these start at once, and the later, slower ones first. Returning without
-      // them cancels them.
-      async let waiting: [StepResult] = launcher.grade(
-        chapter, steps: chapter.steps(waitingFor: step).reversed(), target: target)
+    let waiting: [Step] = chapter.steps(waitingFor: step)
+    var (result, unlocksFailure): (StepResult, Bool) = try await showingProgress { progress in
+      // This starts at once to save time. Returning without its answer cancels it.
+      async let fails: Bool = anyCheckFails(of: waiting, unlockedBy: step)
       let verdict: StepResult = try await launcher.grade(step, of: chapter, target: target)
       progress.add(verdict)
-      guard verdict.status == .passed else { return (verdict, []) }
-      let verdicts: [StepResult] = try await waiting.reversed()
-      for earlier in verdicts { progress.add(earlier) }
-      return (verdict, verdicts)
+      return (verdict, verdict.status == .passed ? try await fails : false)
     }
-    guard verdict.status == .passed else { return [try await explainAlone(verdict, rule: nil)] }
-    var result: StepResult = verdict
+    guard result.status == .passed else { return [try await explainAlone(result, rule: nil)] }
+    // Only a whole step gives the failure, and the run numbers, that `check` shows for it.
+    let verdicts: [StepResult] = try await showingProgress(after: [result]) { progress in
+      try await launcher.grade(chapter, steps: unlocksFailure ? waiting : [], target: target) {
+        progress.add($0)
+      }
+    }
     guard let failure = verdicts.first(where: \.isFailure) else {
       result.stepsToWrite = try await launcher.stepsToWrite(of: chapter, afterPassing: step)
       return [result]
@@ -132,6 +133,15 @@ package struct GradingSession: Sendable {
     guard explains else { return [failure, result] }
     await investigation.otherSteps.add(verdicts + [result])
     return try await lookingForBug { [await explainer.explain(failure), result] }
+  }
+
+  /// Runs only those checks of earlier steps that `step` allows to run, and that once had to wait.
+  private func anyCheckFails(of waiting: [Step], unlockedBy step: Step) async throws -> Bool {
+    var narrowed: StepLauncher = launcher
+    narrowed.onlyUnlockedBy = step.id
+    narrowed.writesPages = false
+    return try await narrowed.grade(chapter, steps: waiting, target: target)
+      .contains(where: \.isFailure)
   }
 
   private func gradeAndExplain(_ step: Step, rule: String?) async throws

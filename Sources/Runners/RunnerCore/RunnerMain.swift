@@ -122,6 +122,9 @@ extension RunnerMain {
     checks = checks.map { $0.quoting(rules) }
     if options[.engines] != nil { checks = checks.filter(\.isEngine) }
     if let id = options[.rule] { checks = checks.filter { $0.rules.contains { $0.id == id } } }
+    if let last = options[.unlockedBy].flatMap(StepID.init(prefixOf:)) {
+      checks = checks.filter { $0.laterStep.map { $0 <= last } ?? false }
+    }
     if let trial = options[.trial] {
       if let index = Int(trial) { checks = Array(checks.dropFirst(index).prefix(1)) }
       checks = checks.map { $0.withoutShrinking() }

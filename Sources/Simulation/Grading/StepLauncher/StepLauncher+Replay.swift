@@ -12,7 +12,7 @@ extension StepLauncher {
       .check, chapter, step: step,
       [
         .subject: target.rawValue, .runs: extraRuns, .engines: runsEnginesOnly ? "only" : nil,
-        .rule: onlyRule,
+        .rule: onlyRule, .unlockedBy: onlyUnlockedBy,
       ])
   }
 

@@ -27,12 +27,13 @@ import Testing
     return (exitCode, workbook.output.text.collapsingWhitespace)
   }
 
-  @Test func `an earlier step that now fails is shown, and fails the command`() async throws {
+  @Test(arguments: ["3.4", "3.5"])
+  func `an earlier step that now fails is shown, and fails the command`(step: String) async throws {
     // Without this, a candidate doesn't step down when it hears from the winner.
     let (exitCode, screen) = try await check(
-      "3.5", deleting: "    role = .follower\n    electionTimer.restart()\n")
+      step, deleting: "    role = .follower\n    electionTimer.restart()\n")
     #expect(exitCode == 1)
-    #expect(screen.contains("✗ 3.3") && screen.contains("✓ 3.5"))
+    #expect(screen.contains("✗ 3.3") && screen.contains("✓ \(step)"))
     #expect(screen.contains("Next: fix 3.3") && !screen.contains("Passed."))
   }
 
