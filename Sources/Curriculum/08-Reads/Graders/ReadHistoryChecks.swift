@@ -76,8 +76,9 @@ extension ReadHistory {
     // The model copies S1's entries, so nothing else would notice this.
     try history.expect(
       before.role != .leader || report.currentTerm > before.currentTerm
-        || report.log.lastIndex >= before.log.lastIndex, .appendOnly,
-      "S1 removed entries from its own log while it was the leader.",
+        || report.log.lastIndex >= before.log.lastIndex, isLeader ? .appendOnly : .keepsState,
+      "S1 removed entries from its own log "
+        + (isLeader ? "while it was the leader." : "when it stepped down."),
       expected: "last index at least \(before.log.lastIndex)",
       actual: "last index \(report.log.lastIndex)")
     heartbeatEffect = timers.heartbeat.takeEffect()
