@@ -140,10 +140,16 @@ final class TestCluster {
   }
 
   /// Stops a server's event loop, which is the closest in-process equivalent of a crash.
+  ///
+  /// This waits until the server has closed its connections. Before that, a peer's message can make
+  /// it replace `.identity` while the test is removing or copying the folder.
   func stop(_ id: ServerID) {
     guard let (node, loop) = runningNodes.removeValue(forKey: id) else { return }
+    let hasStopped = DispatchSemaphore(value: 0)
     node.stop()
+    loop.execute { hasStopped.signal() }
     loop.stop()
+    hasStopped.wait()
   }
 
   /// Blocks a server's event loop, as if its process were paused. Returns once that has begun.
