@@ -14,7 +14,9 @@ package enum Watchdog {
   package static func start(cpuLimit: Double) {
     let thread = WatchedThread.current
     let monitor = CallMonitor.install()
+    let hasStarted = DispatchSemaphore(value: 0)
     Thread {
+      hasStarted.signal()
       var detector = HangDetector(cpuLimit: cpuLimit)
       while true {
         Thread.sleep(forTimeInterval: HangDetector.sampleInterval)
@@ -27,6 +29,9 @@ package enum Watchdog {
         if let limit { return thread.trap(limit.marker) }
       }
     }.start()
+    // While the runtime prints a crash's backtrace, it suspends the other threads, except for any
+    // that has yet to start. If it missed this one, a slow backtrace would count as a blocked call.
+    hasStarted.wait()
   }
 
   /// Whether `print` has to wait for a slow reader, which isn't the fault of the code that prints.
