@@ -29,7 +29,7 @@ struct ComposeProject {
   }
 
   var dockerfile: String {
-    let runner = chapter.serverRunnerName
+    let runner = chapter.runnerName
     return """
       # Written by `swift run workbook compose`.
       FROM swift:6.3 AS build

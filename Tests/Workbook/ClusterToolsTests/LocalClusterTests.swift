@@ -275,14 +275,11 @@ import Testing
 }
 
 /// Locates the build products.
-private final class Anchor {
-  static let runner = StepLauncher.forTests(chapter: Curriculum.chapters[3], anchor: Anchor.self)
-    .executableURL
-}
+private final class Anchor {}
 
 extension Answer {
   static func solution(of chapter: Chapter) -> Answer {
-    let runner = Anchor.runner.deletingLastPathComponent().appending(path: chapter.serverRunnerName)
+    let runner: URL = StepLauncher.forTests(chapter: chapter, anchor: Anchor.self).executableURL
     return Answer(program: ChapterProgram(executable: runner), target: .solution)
   }
 }

@@ -91,6 +91,5 @@ final class BuildProducts {
   static func runner(ofChapter number: Substring) -> URL {
     let chapter = Int(number).flatMap(Curriculum.chapter) ?? Curriculum.chapters[0]
     return StepLauncher.forTests(chapter: chapter, anchor: BuildProducts.self).executableURL
-      .deletingLastPathComponent().appendingPathComponent(chapter.serverRunnerName)
   }
 }

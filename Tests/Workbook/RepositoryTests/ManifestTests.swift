@@ -1,4 +1,6 @@
+import Curriculum
 import Foundation
+import Grading
 import Platform
 import Testing
 
@@ -36,10 +38,12 @@ import Testing
     return try JSONDecoder().decode(Manifest.self, from: Data(json.utf8))
   }
 
-  @Test func `a bare runner links none of the learner's code`() async throws {
+  /// Every runner that links a chapter is relinked by `swift test` after an edit.
+  @Test func `only one of a chapter's runners links the learner's code`() async throws {
     let targets: [Manifest.Target] = try await manifest(setting: "SOLUTION=0").targets
     let runners: [Manifest.Target] = targets.filter { $0.name.contains(/Runner\d\d/) }
-    #expect(runners.count { $0.name.hasPrefix("Bare") } * 2 == runners.count)
+    let linked: [String] = runners.map(\.name).filter { !$0.hasPrefix("Bare") }
+    #expect(linked.sorted() == Curriculum.chapters.map(\.runnerName))
     try #require(!runners.isEmpty)
     for runner in runners {
       let names: [String] = runner.dependencies.flatMap(\.values).joined().compactMap(\.self)

@@ -9,11 +9,9 @@ package struct FullBuild {
   private static let maxKeptRunners: Int = 12
 
   private let context: CommandContext
-  private let hostsServers: Bool
 
-  package init(context: CommandContext, hostsServers: Bool = false) {
+  package init(context: CommandContext) {
     self.context = context
-    self.hostsServers = hostsServers
   }
 
   /// Builds the files that are in the workbook's own folder for the chapter.
@@ -39,8 +37,7 @@ package struct FullBuild {
   {
     try? Self.touchFilesWithHiddenEdits(in: chapter, of: workbook)
     let built: Result<URL, BuildLog> = try await workbook.packageBuilder.build(
-      hostsServers ? chapter.serverRunnerName : chapter.runnerName,
-      activity: "building chapter \(chapter.number)", console: context.console)
+      chapter.runnerName, activity: "building chapter \(chapter.number)", console: context.console)
     switch built {
     case .success(let runner): return .success(ChapterProgram(executable: try runner.kept(suffix)))
     case .failure(let log): return .failure(log)

@@ -42,7 +42,7 @@ package struct ProgramBuilder: Sendable {
   /// Builds a program that runs the submission as the learner's code, or returns the errors.
   func build(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
     if let result = try await buildLibrary(submission) { return result }
-    let fullBuild = FullBuild(context: context, hostsServers: hostsServers)
+    let fullBuild = FullBuild(context: context)
     return try await context.learnerWork == nil
       ? fullBuild.inWorkbook(submission.chapter) : fullBuild.inCopy(submission)
   }
