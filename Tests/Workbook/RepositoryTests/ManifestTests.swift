@@ -42,8 +42,10 @@ import Testing
   @Test func `only one of a chapter's runners links the learner's code`() async throws {
     let targets: [Manifest.Target] = try await manifest(setting: "SOLUTION=0").targets
     let runners: [Manifest.Target] = targets.filter { $0.name.contains(/Runner\d\d/) }
-    let linked: [String] = runners.map(\.name).filter { !$0.hasPrefix("Bare") }
-    #expect(linked.sorted() == Curriculum.chapters.map(\.runnerName))
+    let expected: [String] = Curriculum.chapters.flatMap {
+      [$0.runnerName, $0.bareRunnerName, $0.bareServerRunnerName]
+    }
+    #expect(Set(runners.map(\.name)) == Set(expected))
     try #require(!runners.isEmpty)
     for runner in runners {
       let names: [String] = runner.dependencies.flatMap(\.values).joined().compactMap(\.self)
