@@ -46,6 +46,20 @@ extension Collection {
     }
   }
 
+  /// Returns how many brackets are open before each element, and then after the last one.
+  ///
+  /// The depth is negative after a bracket that closes nothing.
+  package func bracketDepths(ignoring ignored: Set<String> = [], text: (Element) -> String) -> [Int]
+  {
+    var depth: Int = 0
+    var depths: [Int] = [depth]
+    for word in map(text) {
+      if !ignored.contains(word) { depth += Self.depthChange(at: word) }
+      depths.append(depth)
+    }
+    return depths
+  }
+
   private static func depthChange(at text: String) -> Int {
     switch Bracket(text) {
     case .opening: 1

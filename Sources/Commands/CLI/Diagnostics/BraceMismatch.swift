@@ -30,7 +30,7 @@ struct BraceMismatch {
       return declaration.depth != depth && !correctlyNested.contains(declaration.words)
     }
     let end = misplaced?.start ?? tokens.count
-    let finalDepth = tokens.count { $0.text == "{" } - tokens.count { $0.text == "}" }
+    let finalDepth = tokens.braceDepths[tokens.count]
     let depth = misplaced.map { $0.depth - (expectedDepths[$0.words] ?? 0) } ?? finalDepth
     guard depth != 0, let last = tokens.last else { return nil }
     let precedingFunction = headers.last { $0.start < end && $0.isFunction && $0.depth == 1 }
@@ -127,15 +127,11 @@ struct BraceMismatch {
   ) -> (line: Int, message: String) {
     let problem = count == 1 ? "There's an extra `}`" : "There are \(count) extra closing braces"
     // Find the braces that close the function and then its enclosing type.
-    var depth = function?.depth ?? 0
-    var ends: [Int] = []
-    for index in (function?.start ?? 0)..<end {
-      if tokens[index].text == "{" { depth += 1 }
-      guard tokens[index].text == "}" else { continue }
-      depth -= 1
-      if depth < 2, ends.count < 2 { ends.append(index) }
+    let depths: [Int] = tokens.braceDepths
+    let ends: [Int] = ((function?.start ?? 0)..<end).filter {
+      tokens[$0].text == "}" && depths[$0 + 1] < 2
     }
-    guard let function, ends.count == 2 else {
+    guard let function, ends.count >= 2 else {
       return (tokens[end - 1].line, "\(problem) above this line.")
     }
     // With conventional formatting, a function's body is indented further than its signature.
@@ -168,18 +164,24 @@ private struct DeclarationHeader {
   private static let keywords: Set = ["func", "init", "actor", "struct", "extension"]
 
   static func all(in tokens: [Token]) -> [DeclarationHeader] {
-    var depth = 0
+    let depths: [Int] = tokens.braceDepths
     var found: [DeclarationHeader] = []
     for (index, token) in tokens.enumerated() {
-      if token.text == "{" { depth += 1 }
-      if token.text == "}" { depth -= 1 }
       guard keywords.contains(token.text), index == 0 || tokens[index - 1].text != "." else {
         continue
       }
       let words = tokens[index...].prefix { $0.text != "{" && $0.text != "}" }.map(\.text)
       guard words.count > 1 else { continue }
-      found.append(DeclarationHeader(words: words, line: token.line, start: index, depth: depth))
+      found.append(
+        DeclarationHeader(words: words, line: token.line, start: index, depth: depths[index]))
     }
     return found
+  }
+}
+
+extension [Token] {
+  /// Only braces count, because the other brackets may be unbalanced too.
+  fileprivate var braceDepths: [Int] {
+    bracketDepths(ignoring: ["(", ")", "[", "]"], text: \.text)
   }
 }

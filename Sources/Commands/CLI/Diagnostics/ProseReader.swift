@@ -96,12 +96,9 @@ struct ProseReader {
 
   /// Drops arguments, which may lack their punctuation, and any comment that's wrongly marked.
   private func outsideBracketsAndComments(_ tokens: [Token]) -> [Token] {
-    var depth: Int = 0
-    return tokens.prefix { !["/", "\\", "#"].contains($0.text) }.filter { token in
-      if ["(", "["].contains(token.text) { depth += 1 }
-      if [")", "]"].contains(token.text) { depth -= 1 }
-      return depth <= 0
-    }
+    let code: ArraySlice<Token> = tokens.prefix { !["/", "\\", "#"].contains($0.text) }
+    let depths: [Int] = code.bracketDepths(text: \.text)
+    return code.indices.filter { depths[$0 + 1] <= 0 }.map { code[$0] }
   }
 
   /// Returns the most names in a row that have only spaces and keywords between them.

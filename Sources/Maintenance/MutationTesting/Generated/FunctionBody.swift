@@ -146,15 +146,12 @@ extension FunctionBody {
 
   /// Returns the range of an operator's left operand, which extends back to a lexeme in `stops`.
   func operand(before index: Int, stops: Set<String>) -> Range<Int>? {
-    var depth = 0
-    var start = index
-    while start > 0 {
-      let text = lexemes[start - 1].text
-      if Bracket(text) == .closing { depth += 1 }
-      if Bracket(text) == .opening { depth -= 1 }
-      if depth < 0 || (depth == 0 && stops.contains(text)) { break }
-      start -= 1
+    let depths: [Int] = lexemes.bracketDepths(text: \.text)
+    let boundary: Int? = (0..<index).last { earlier in
+      depths[earlier] < depths[index]
+        || (depths[earlier] == depths[index] && stops.contains(lexemes[earlier].text))
     }
+    let start: Int = boundary.map { $0 + 1 } ?? 0
     return start < index ? start..<index : nil
   }
 
