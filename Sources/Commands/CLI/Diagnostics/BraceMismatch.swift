@@ -126,25 +126,24 @@ struct BraceMismatch {
     _ count: Int, function: DeclarationHeader?, type: String, tokens: [Token], end: Int
   ) -> (line: Int, message: String) {
     let problem = count == 1 ? "There's an extra `}`" : "There are \(count) extra closing braces"
-    // Find the braces that close the function and then its enclosing type.
     let depths: [Int] = tokens.braceDepths
-    let ends: [Int] = ((function?.start ?? 0)..<end).filter {
-      tokens[$0].text == "}" && depths[$0 + 1] < 2
-    }
-    guard let function, ends.count >= 2 else {
+    let closing: [Int] = ((function?.start ?? 0)..<end).filter { tokens[$0].text == "}" }
+    guard let function, let functionEnd: Int = closing.first(where: { depths[$0] == 2 }),
+      let typeEnd: Int = closing.first(where: { $0 > functionEnd && depths[$0] == 1 })
+    else {
       return (tokens[end - 1].line, "\(problem) above this line.")
     }
     // With conventional formatting, a function's body is indented further than its signature.
     let indent = tokens.first { $0.line == function.line }?.column ?? 0
-    let next = tokens[ends[0] + 1]
+    let next = tokens[functionEnd + 1]
     guard next.text != "}", next.column > indent else {
-      let line = tokens[ends[1]].line
-      let location = tokens[ends[0]].column > indent ? " in `\(function.name)`" : ""
+      let line = tokens[typeEnd].line
+      let location = tokens[functionEnd].column > indent ? " in `\(function.name)`" : ""
       return (line, "\(problem)\(location). The `}` on line \(line) ends `\(type)`.")
     }
+    let line: Int = tokens[functionEnd].line
     return (
-      next.line,
-      "\(problem) in `\(function.name)`. The `}` on line \(tokens[ends[0]].line) ends the function."
+      next.line, "\(problem) in `\(function.name)`. The `}` on line \(line) ends the function."
     )
   }
 }

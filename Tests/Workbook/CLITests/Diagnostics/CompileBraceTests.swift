@@ -52,6 +52,25 @@ import Testing
     #expect(!mismatch.isInFunction)
   }
 
+  @Test(arguments: [
+    [], ["  var x: Int { 1 }"], ["  var x: Int {", "    1", "  }"],
+    ["  enum Phase {", "    case idle", "  }", "  var x = 0 { didSet {} }"],
+    ["  struct Pair {", "    func g() {}", "  }"],
+  ])
+  func `an extra brace after other members names the one that ends the type`(members: [String])
+    throws
+  {
+    let start: [String] = ["actor State {", "  func f() {", "    g()", "  }"]
+    let lines: [String] = start + members + ["}"]
+    let mismatch = try #require(
+      BraceMismatch(
+        source: (lines + ["}"]).joined(separator: "\n"),
+        reference: (start + ["}"]).joined(separator: "\n")))
+    #expect(
+      mismatch.message == "There's an extra `}`. The `}` on line \(lines.count) ends `State`.")
+    #expect(mismatch.line == lines.count)
+  }
+
   /// Returns the error output for chapter 1 or 3, with `code` in place of a `todo`.
   private func errorLines(_ todo: String, _ code: String) async throws -> [String] {
     let workbook = try TestWorkbook()
