@@ -1,8 +1,9 @@
 // Preloading this imitates a busy machine for a runner: its threads start late, and its backtrace
-// takes longer than a call may block.
+// takes longer than a call may block. The file at MARKER shows that a backtrace was delayed.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -44,6 +45,9 @@ int pthread_create(pthread_t *id, const pthread_attr_t *attributes, void *(*body
 
 // Swift's crash handler calls this after it has suspended the other threads.
 int socketpair(int domain, int type, int protocol, int sockets[2]) {
-  if (is_runner()) sleep(7);
+  if (is_runner()) {
+    close(creat(MARKER, 0600));
+    sleep(7);
+  }
   return syscall(SYS_socketpair, domain, type, protocol, sockets);
 }
