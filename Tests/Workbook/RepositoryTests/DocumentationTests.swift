@@ -6,15 +6,16 @@ import Testing
 
 /// Checks the documentation against the code, the CI scripts and the mutant catalog.
 @Suite(.concurrent) struct DocumentationTests {
-  @Test func `every command in the docs is run by CI`() throws {
+  @Test func `every command in the docs is run by a test or a CI script`() throws {
     let ciCommands = try contents(under: ".ci")
       .captures(of: #"(?m)^ *(?:expect \d+|interrupt '[^']*'|start|open_cluster) '([^']+)'"#)
     // `certify` runs these commands on the mutants.
     let mutantCommands = try contents(under: "Tests/Mutants")
       .captures(of: "(?m)^- run: (.+)$")
       .map { "swift run workbook \($0)" }
-    #expect(ciCommands.count > 10)
-    let testedCommands = Set((ciCommands + mutantCommands).map(normalized))
+    let swiftCommands: [String] = try commandsInSwiftTests()
+    #expect(ciCommands.count > 10 && swiftCommands.count > 10)
+    let testedCommands = Set((ciCommands + mutantCommands + swiftCommands).map(normalized))
     for document in try Page.all() {
       for command in try commands(in: document.text) {
         #expect(testedCommands.contains(normalized(command)), "\(document.path): \(command)")
@@ -94,6 +95,18 @@ import Testing
             == ["### Where to look", "### The idea", "### Almost the code"])
       }
     }
+  }
+
+  /// Returns the commands that a Swift test spells out, runs, and expects to succeed.
+  ///
+  /// Any other exit code may mean that the command was rejected before it did anything.
+  private func commandsInSwiftTests() throws -> [String] {
+    // A slash or a quote earlier in the line could start a comment or a string.
+    let call: String = #"(?m)^[^/"\n]*#expect\(await [\w.]+\.run\("([^"\\]+)""#
+    let success: String = #"(?:, (?:in|with): [^=\n]+)?\) == 0[,)]"#
+    return try Page.files(in: "Tests/Workbook", withExtension: "swift")
+      .flatMap { try Page($0).text.captures(of: call + success) }
+      .map { "swift run workbook \($0)" }
   }
 
   /// Returns the text of every file in a directory and its subdirectories, except hidden files.
