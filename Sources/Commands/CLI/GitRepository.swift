@@ -8,7 +8,9 @@ package struct GitRepository {
   package init(context: CommandContext) { self.context = context }
 
   /// Returns the abbreviated hash of `HEAD`, or nil outside a repository.
-  func head() async throws -> String? { try await git(["rev-parse", "--short", "HEAD"])?.first }
+  package func head() async throws -> String? {
+    try await git(["rev-parse", "--short", "HEAD"])?.first
+  }
 
   /// Returns the sources, solutions and mutants that differ from a commit, committed or not.
   /// Returns nil if the repository doesn't have that commit.

@@ -149,9 +149,8 @@ package enum BenchCommand {
     context.console.write(
       arguments.has("--json") ? [try report.json] : report.lines(style: context.console.style))
     if arguments.has("--record") {
-      let table = RecordedTable.benchmarkResults
-      let recorded: [String] = try table.lines(in: context)
-      try table.write(report.markdown(at: revision, mergingInto: recorded), in: context)
+      let recorded: [String] = try RecordedTable.lines(in: context)
+      try RecordedTable.write(report.markdown(at: revision, mergingInto: recorded), in: context)
     }
     if arguments.has("--strict") { try report.requireTargets() }
     return 0

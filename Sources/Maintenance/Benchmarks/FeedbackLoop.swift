@@ -83,7 +83,6 @@ struct FeedbackLoop {
       try await measure(.awaitingLoop),
       try await measure(.printing),
       try await measureCertify(),
-      try await measureOwnTests(relativeTo: coldStart),
     ]
   }
 
@@ -122,18 +121,6 @@ struct FeedbackLoop {
         return try await time("env", ["CHAPTER=1", "swift", "test"] + option, in: clone.root)
       },
     ]
-  }
-
-  /// Times the workbook's own tests, not counting their build.
-  private func measureOwnTests(relativeTo coldStart: Duration) async throws -> Metric {
-    // Undo the edits, or the tests of the skeletons would be skipped.
-    try await bench.run("git", ["checkout", "--quiet", "."], in: clone.root)
-    let swift = ["OWN_TESTS=1", "swift"]
-    try await bench.run("env", swift + ["build", "--build-tests"], in: clone.root)
-    let time = try await time("env", swift + ["test", "--skip-build"], in: clone.root)
-    return Metric(
-      "own tests, once built", .ratio(time / coldStart, to: "first result"), .seconds(time),
-      target: .atMost(6.9), table: "Task")
   }
 
   /// Warms up, then alternates between the baseline and `measure` and compares their medians.

@@ -16,17 +16,14 @@ final class Certifier {
   private let context: CommandContext
   private let lock: FileLock
   private let toolchain: String
-  /// When to stop grading, or nil if there's no time limit.
-  private let deadline: ContinuousClock.Instant?
   private var chapterCertifiers: [Chapter: ChapterCertifier] = [:]
   private var experimentRunner: ExperimentRunner?
 
   /// Takes the workbook's `certify` lock.
   ///
   /// - Throws: `WorkbookError` if another `certify` is running in this workbook.
-  init(_ context: CommandContext, timeLimit: Duration? = nil) async throws {
+  init(_ context: CommandContext) async throws {
     self.context = context
-    deadline = timeLimit.map { .now + $0 }
     let folder = context.url(Self.folder)
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     guard let lock = try FileLock(folder.appendingPathComponent("lock")) else {
@@ -36,17 +33,13 @@ final class Certifier {
     toolchain = await context.toolchain.identify()?.description ?? ""
   }
 
-  var isOutOfTime: Bool { deadline.map { $0 <= .now } ?? false }
-
-  /// Grades catalog entries and runs their experiments, omitting entries that miss the deadline.
+  /// Grades catalog entries and runs their experiments.
   func certify(_ items: [Catalog.Item]) async throws -> [MutationResult] {
     var results: [MutationResult] = []
     for (item, grade) in zip(items, try await grade(items.map(\.job))) {
-      guard let grade else { continue }
       var result = MutationResult(mutant: item.mutant, grade: grade)
       // Some experiments start real servers, so run them one at a time, after all grading is done.
       if result.isSuccess, !item.mutant.experiments.isEmpty {
-        guard !isOutOfTime else { continue }
         let runner =
           try experimentRunner ?? ExperimentRunner(toolchain: toolchain, context: context)
         experimentRunner = runner
@@ -58,18 +51,16 @@ final class Certifier {
     return results
   }
 
-  /// Returns the jobs' grades in order. A grade is nil if its job missed the deadline.
+  /// Returns the jobs' grades in order.
   ///
   /// - Parameter onGrade: Called with each job's index and grade as it arrives.
   func grade(
     _ jobs: [GradingJob], onGrade: (Int, Grade) -> Void = { _, _ in }
-  ) async throws -> [Grade?] {
-    var grades = [Grade?](repeating: nil, count: jobs.count)
-    var gradedCount = 0
+  ) async throws -> [Grade] {
+    var grades: [Int: Grade] = [:]
     defer { context.console.endProgress() }
     let indicesByChapter = Dictionary(grouping: jobs.indices) { jobs[$0].chapter }
     for (chapter, indices) in indicesByChapter.sorted(by: { $0.key.number < $1.key.number }) {
-      guard !isOutOfTime else { break }
       if chapterCertifiers[chapter] == nil {
         chapterCertifiers[chapter] = try await ChapterCertifier(
           chapter, toolchain: toolchain, context: context)
@@ -78,13 +69,12 @@ final class Certifier {
       try await grade(indices.map { jobs[$0] }, with: certifier) { offset, grade in
         grades[indices[offset]] = grade
         onGrade(indices[offset], grade)
-        gradedCount += 1
         context.console.showProgress(
-          "certifying chapter \(chapter.number) … \(gradedCount) of \(jobs.count)",
-          isMilestone: gradedCount == 1 || gradedCount % 100 == 0)
+          "certifying chapter \(chapter.number) … \(grades.count) of \(jobs.count)",
+          isMilestone: grades.count == 1 || grades.count % 100 == 0)
       }
     }
-    return grades
+    return jobs.indices.compactMap { grades[$0] }
   }
 
   private func grade(
@@ -94,22 +84,14 @@ final class Certifier {
     // The few jobs with extra cluster runs take minutes, so start them first.
     let slowJobs = jobs.indices.filter { jobs[$0].extraRuns > 0 }
     var pendingJobs = (slowJobs + jobs.indices.filter { jobs[$0].extraRuns == 0 })[...]
-    // A nil result means that the time is up.
-    try await withThrowingTaskGroup(of: (index: Int, grade: Grade)?.self) { group in
-      defer { group.cancelAll() }
-      if let deadline {
-        group.addTask {
-          try await Task.sleep(until: deadline)
-          return nil
-        }
-      }
+    try await withThrowingTaskGroup(of: (index: Int, grade: Grade).self) { group in
       var runningCount = 0
       while runningCount > 0 || !pendingJobs.isEmpty {
         while runningCount < certifier.maxConcurrency, let index = pendingJobs.popFirst() {
           group.addTask { (index, try await certifier.grade(jobs[index], stub: stubs[index])) }
           runningCount += 1
         }
-        guard let result = try await group.next() ?? nil else { return }
+        guard let result = try await group.next() else { return }
         runningCount -= 1
         onGrade(result.index, result.grade)
       }

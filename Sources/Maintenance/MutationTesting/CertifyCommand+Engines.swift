@@ -13,7 +13,7 @@ extension CertifyCommand {
     let items = items.filter { $0.mutant.kind != .experiment }
     let jobs = items.map { item in
       var job = item.job
-      (job.extraRuns, job.runsEnginesOnly) = (0, true)
+      (job.extraRuns, job.runsEnginesOnly, job.locatesBug) = (0, true, false)
       if item.mutant.brokenRule != nil {
         job.steps = Array(job.chapter.steps.drop { $0 != item.mutant.step })
       }
@@ -23,7 +23,7 @@ extension CertifyCommand {
     var (caughtCount, late, missed, successes) = (0, [String](), [String](), [Bool]())
     for (item, grade) in zip(items, try await Certifier(context).grade(jobs)) {
       let mutant = item.mutant
-      guard case .results(let results, _)? = grade else {
+      guard case .results(let results, _) = grade else {
         throw WorkbookError("\(mutant.position): \(mutant.name) doesn't compile.")
       }
       guard let failure = results.first(where: { !$0.isComplete }) else {

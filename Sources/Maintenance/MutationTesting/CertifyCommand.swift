@@ -14,11 +14,8 @@ package enum CertifyCommand {
     if arguments.has("--generate") {
       return try await certifyGeneratedMutants(for: chapters, arguments, context)
     }
+    if arguments.has("--quick") { return try await certifyQuickly(chapters, context) }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
-    let timeLimit = try arguments.integer("--seconds", in: 1...86_400).map(Duration.seconds)
-    if arguments.has("--changed") {
-      return try await certifyChanges(in: chapters, sample: sample, timeLimit: timeLimit, context)
-    }
     let items =
       if let step = selection?.step {
         try Catalog.entries(for: step, chapter: chapters[0], in: context)
@@ -32,12 +29,10 @@ package enum CertifyCommand {
       return try await certifyEngines(
         isWholeChapter ? items.filter { $0.mutant.brokenRule != nil } : items, context)
     }
-    // Get the revision first, because the results don't cover edits made during the run.
-    let revision = arguments.has("--record") ? try await Revision(context: context) : nil
     let results = try await Certifier(context).certify(items)
     let console = context.console
     for chapter in chapters {
-      let chapterResults = results.filter { chapter.steps.contains($0.mutant.step) }
+      let chapterResults = results.filter { $0.belongs(to: chapter) }
       if !chapterResults.isEmpty {
         console.write(chapterResults.killMatrix(for: chapter, style: console.style))
       }
@@ -45,18 +40,8 @@ package enum CertifyCommand {
     console.writeWrapped(results.summary, indent: 0)
     printLocations(of: results, to: console)
     if selection?.step == nil, only == nil, sample == nil {
-      try MutationReport(RecordedTable.mutationResults.lines(in: context))
-        .rejectWorseLocations(in: results)
-    }
-    if arguments.has("--record"), sample != nil {
-      console.writeError("A sample's results aren't recorded, but outdated rows are marked.")
-      try MutationReport.update(in: context) { _ in }
-    } else if arguments.has("--record") {
-      try MutationReport.update(in: context) { report in
-        report.record(results, chapters: chapters, at: revision)
-        if selection == nil, let revision, results.allSatisfy(\.isSuccess) {
-          report.lastFullRun = revision
-        }
+      for chapter in chapters {
+        try LocationThresholds(for: chapter).check(results.filter { $0.belongs(to: chapter) })
       }
     }
     return printTotals(results.map(\.isSuccess), to: console)
@@ -92,68 +77,16 @@ package enum CertifyCommand {
     return printTotals(results.map(\.isSuccess), to: context.console)
   }
 
-  /// Certifies the steps that have changed since the last full run, and then a sample.
-  private static func certifyChanges(
-    in chapters: [Chapter], sample: EntrySample?, timeLimit: Duration?, _ context: CommandContext
-  ) async throws -> Int32 {
-    let console = context.console
-    let steps = try await changedSteps(in: chapters, seed: sample?.seed ?? 1, context)
-    let certifier = try await Certifier(context, timeLimit: timeLimit)
-    var allResults: [MutationResult] = []
-    /// Returns whether all entries finished before the deadline.
-    func certify(_ title: String, _ items: [Catalog.Item]) async throws -> Bool {
-      let results = try await certifier.certify(items)
-      allResults += results
-      console.writeWrapped("\(title): \(results.summary)", indent: 0)
-      console.write(results.problems(style: console.style))
-      return results.count == items.count
-    }
-    var remainingSteps = steps[...]
-    while let (chapter, step) = remainingSteps.first, !certifier.isOutOfTime,
-      try await certify(step.number, Catalog.entries(for: step, chapter: chapter, in: context))
-    {
-      remainingSteps.removeFirst()
-    }
-    var unfinished: [String] = remainingSteps.map(\.step.number)
-    if let sample,
-      try await !certify("Sample", Catalog.entries(of: chapters, sample: sample, in: context))
-    {
-      unfinished.append("the sample")
-    }
-    let exitCode: Int32 = printTotals(allResults.map(\.isSuccess), to: console)
-    guard unfinished.isEmpty else {
-      throw WorkbookError(
-        "Time ran out before these were certified: \(unfinished.joined(conjunction: "and")). Run "
-          + "the command again to continue.")
-    }
-    return exitCode
-  }
-
-  /// Returns the directly changed steps, followed by the indirectly changed steps.
-  ///
-  /// The seed shuffles each group, so that time-limited runs don't always cover the same steps.
-  private static func changedSteps(
-    in chapters: [Chapter], seed: UInt64, _ context: CommandContext
-  ) async throws -> [(chapter: Chapter, step: Step)] {
-    var rng = SeededGenerator(seed: seed)
-    let steps = chapters.flatMap { chapter in chapter.steps.map { (chapter: chapter, step: $0) } }
-      .shuffled(using: &rng)
-    let report = try MutationReport(RecordedTable.mutationResults.lines(in: context))
-    guard let commit = report.lastFullRun?.commit,
-      let changes = try await GitRepository(context: context).changes(since: commit)
-    else {
-      context.console.writeWrapped(
-        "Can't find the commit of the last full run, so every step counts as changed.", indent: 0)
-      return steps
-    }
-    let sources = GraderSources(context: context)
-    let roots = try chapters.map { ($0, try sources.roots(for: $0)) }
-    let changed = ChangedSteps(changes, graderRoots: Dictionary(uniqueKeysWithValues: roots))
-    context.console.writeWrapped(
-      "Steps changed since \(commit): \(changed.directSteps.count) directly, "
-        + "\(changed.indirectSteps.count) through shared code.", indent: 0)
-    return steps.filter { changed.directSteps.contains($0.step) }
-      + steps.filter { changed.indirectSteps.contains($0.step) }
+  /// Grades each mutant on its own step, which shows whether every known bug is still caught.
+  private static func certifyQuickly(_ chapters: [Chapter], _ context: CommandContext)
+    async throws -> Int32
+  {
+    let items: [Catalog.Item] = try Catalog.mutantsOnOwnSteps(of: chapters, in: context)
+    let results: [MutationResult] = try await Certifier(context).certify(items)
+    let console: Console = context.console
+    console.write(results.problems(style: console.style))
+    console.writeWrapped(results.summary, indent: 0)
+    return printTotals(results.map(\.isSuccess), to: console)
   }
 
   /// Prints how many entries passed and failed, and returns the exit code.
@@ -195,20 +128,18 @@ extension Arguments {
       throw UsageError("\(option) can't be used with \(other).")
     }
     if isOneStep {
+      try reject(["--generate", "--quick", "--only", "--sample"], with: "a single step")
+    }
+    if has("--quick") {
       try reject(
-        ["--generate", "--changed", "--only", "--sample", "--record"], with: "a single step")
+        ["--generate", "--experiments", "--engines", "--only", "--sample", "--seed"],
+        with: "--quick")
     }
-    if has("--experiments") {
-      try reject(["--generate", "--changed", "--record", "--engines"], with: "--experiments")
-    }
-    if has("--engines") { try reject(["--generate", "--changed", "--record"], with: "--engines") }
-    if has("--changed") { try reject(["--generate", "--only", "--record"], with: "--changed") }
-    if has("--seconds"), !has("--changed") { throw UsageError("--seconds requires --changed.") }
-    if has("--explained") { try reject(["--record"], with: "--explained") }
+    if has("--experiments") { try reject(["--generate", "--engines"], with: "--experiments") }
+    if has("--engines") { try reject(["--generate"], with: "--engines") }
     guard !has("--generate") else { return }
     if let option = ["--list", "--explained"].first(where: has) {
       throw UsageError("\(option) requires --generate.")
     }
-    if has("--only") { try reject(["--record"], with: "--only") }
   }
 }

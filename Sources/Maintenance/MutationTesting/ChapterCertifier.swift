@@ -117,7 +117,7 @@ final class ChapterCertifier: Sendable {
       if job.expectedRule == nil || job.runsEnginesOnly || !last.isCrashOrHang { break }
     }
     // A learner's directions come from the first failure.
-    guard job.expectedRule != nil, !job.runsEnginesOnly,
+    guard job.expectedRule != nil, job.locatesBug,
       let first = results.first(where: { !$0.isComplete })
     else { return .results(results) }
     let key: String = candidate.key(for: first.step)

@@ -16,6 +16,8 @@ struct GradingJob: Sendable {
   var expectedRule: String?
   /// Whether to skip the scripted checks.
   var runsEnginesOnly: Bool = false
+  /// Whether to locate a mutant's bug as `check` does, which can take reruns.
+  var locatesBug: Bool = true
   /// The keys of the declarations that a mutant changes, unless it's a change to the solution.
   var patchedKeys: [String]?
   /// The step of the variant that a mutant changes, if it changes one.

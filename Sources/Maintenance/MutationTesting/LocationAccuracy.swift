@@ -27,7 +27,7 @@ extension LocationAccuracy.Listing {
 
 /// How well the bugs in a chapter's differently built answers are located.
 struct LocationCounts: Hashable {
-  var total, named, namedFirst, places: Int
+  var total, named, places: Int
 
   var summary: String {
     "Of \(total) bugs in differently built answers, \(named) are named, among \(places) places."
@@ -38,7 +38,6 @@ extension LocationCounts {
   init(_ results: [MutationResult]) {
     let all: [LocationAccuracy.Listing] = results.compactMap(\.locationAccuracy?.listing)
     self.init(
-      total: all.count, named: all.count { $0.rank != nil }, namedFirst: all.count { $0.rank == 0 },
-      places: all.flatMap(\.places).count)
+      total: all.count, named: all.count { $0.rank != nil }, places: all.flatMap(\.places).count)
   }
 }

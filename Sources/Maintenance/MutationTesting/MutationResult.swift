@@ -32,6 +32,8 @@ struct MutationResult: Sendable {
 
   var isSuccess: Bool { problem == nil }
 
+  func belongs(to chapter: Chapter) -> Bool { chapter.steps.contains(mutant.step) }
+
   /// Interprets a grade. A variant is graded on every step, and a mutant up to its own step.
   init(mutant: Mutant, grade: Certifier.Grade) {
     self.mutant = mutant
@@ -190,8 +192,8 @@ extension [MutationResult] {
       (count { $0.messageFlaw != nil }, "had an unclear failure message"),
       (count { $0.experimentFailure != nil }, "failed an experiment"),
     ]
-    return "\(killed) of \(mutantCount) mutants killed by the expected rule, "
-      + "\(accepted) of \(variants.count) variants accepted"
+    return "\(killed) of \(mutantCount) mutants killed by the expected rule"
+      + (variants.isEmpty ? "" : ", \(accepted) of \(variants.count) variants accepted")
       + parts.filter { $0.0 > 0 }.map { "; \($0.0) \($0.1)" }.joined() + "."
   }
 }

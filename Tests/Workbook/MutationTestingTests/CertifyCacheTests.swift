@@ -119,43 +119,6 @@ import Testing
     #expect(stub("func a() { Int.random(in: 1...2) }") == nil)
   }
 
-  private func changedSteps(_ path: String, _ old: String, _ new: String) -> [[String]] {
-    let tasks = Curriculum.chapters[0]
-    let steps = ChangedSteps(
-      [.init(path: path, oldText: old, newText: new)],
-      graderRoots: [tasks: ["Sources/Raft", "Solutions/01-Tasks"]])
-    return [steps.directSteps, steps.indirectSteps].map {
-      tasks.steps.filter($0.contains).map(\.number)
-    }
-  }
-
-  @Test func `a change is attributed to a specific step when possible`() throws {
-    let tasks = Curriculum.chapters[0]
-    let (allSteps, solution) = (tasks.steps.map(\.number), try TestWorkbook.solution(of: tasks))
-    let grader = "Sources/Curriculum/01-Tasks/Graders/A.swift"
-    #expect(
-      changedSteps(grader, "Check(\"1.10.a\") {}", "Check(\"1.10.a\") { b }") == [
-        ["1.10"], allSteps.filter { $0 != "1.10" },
-      ])
-    #expect(changedSteps(grader, "Check(\"1.3.a\")", "// Why.\nCheck(\"1.3.a\")") == [[], []])
-    #expect(changedSteps(grader, "", "func helper() {}") == [[], allSteps])
-    #expect(changedSteps("Sources/Raft/A.swift", "a", "b") == [[], allSteps])
-    #expect(changedSteps("Sources/Simulation/RaftTesting/A.swift", "a", "b") == [[], []])
-    let edited = solution.replacing(/func readAll.*\n/) { $0.output + "_ = 1\n" }
-    #expect(
-      changedSteps(tasks.solutionPath, solution, edited) == [
-        ["1.3"], allSteps.filter { $0 != "1.3" },
-      ])
-    #expect(changedSteps(tasks.solutionPath, solution, solution + "let a = 1") == [[], allSteps])
-    let steps = "# Steps\n## 1.1 A\nText.\n## 1.2 B\nText."
-    let placeholder = "\nThe skeleton starts with an empty body."
-    #expect(changedSteps(tasks.stepsPath, steps, steps + placeholder)[0] == ["1.2"])
-    let (catalog, entry) = (Catalog.path(for: tasks), "### a: 1.2.r\n```diff f\n+ x\n```\n")
-    #expect(changedSteps(catalog, "## Mutants\n", "## Mutants\n" + entry) == [["1.2"], []])
-    #expect(
-      changedSteps(catalog, "## Mutants\n" + entry, "Text.\n## Mutants\n" + entry) == [[], []])
-  }
-
   @Test(arguments: [
     ("- says: x", "M.md:3: 'says' needs a 'run' line before it"),
     ("- run: check 1", "M.md:3: a 'run' line needs a 'says' or 'shows' line after it"),

@@ -56,6 +56,46 @@ import Testing
     #expect(workbook.output.text.components(separatedBy: "failed 1.1 (").count == 4)
   }
 
+  @Test func `a quick run grades only mutants, each on its own step`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try prepare(workbook)
+    // A full run would reject all three: in step 1.1, by its experiment, and as a wrong variant.
+    let catalog: String = """
+      ## Mutants
+      ### breaks-both: 1.2.contents
+      ```diff readSequentially
+      + return []
+      ```
+      ```diff readConcurrently
+      + return []
+      ```
+      \(mutant(
+        "empty: 1.1.contents", function: "readSequentially", "- run: check 1.1", "- says: never",
+        "return []"))
+      ## Variants
+      \(mutant("wrong: 1.1", function: "readSequentially", "return [\"\"]"))
+      """
+    try workbook.write(catalog, to: catalogPath)
+    #expect(await workbook.run("certify 1 --quick", in: context) == 0, "\(workbook.output.text)")
+    #expect(
+      workbook.output.text == "2 of 2 mutants killed by the expected rule.\n2 passed, 0 failed\n")
+  }
+
+  @Test func `a quick run fails if a mutant survives, or dies by the wrong rule`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try prepare(workbook)
+    try workbook.write(
+      "## Mutants\n" + mutant("harmless: 1.2.contents", function: "readSequentially", "return []")
+        + mutant("mislabeled: 1.1.other", function: "readSequentially", "return [\"\"]"),
+      to: catalogPath)
+    #expect(await workbook.run("certify 1 --quick", in: context) == 1)
+    #expect(workbook.output.text.contains("harmless survived"))
+    #expect(workbook.output.text.contains("mislabeled failed 1.1 (1.1.contents)"))
+    #expect(workbook.output.text.hasSuffix("0 passed, 2 failed\n"))
+  }
+
   @Test func `an experiment fails if its command doesn't print the expected text`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }

@@ -39,7 +39,8 @@ import Testing
     ("check 1 --json=yes", "--json doesn't take a value.", "help check"),
     ("hint 1.1 --level", "Missing value for '--level <level>'.", "help hint"),
     ("hint 1.1 --level 4", "--level must be an integer from 1 to 3, not '4'.", "help hint"),
-    ("certify 1.2 --record", "--record can't be used with a single step.", "help certify"),
+    ("certify 1.2 --quick", "--quick can't be used with a single step.", "help certify"),
+    ("certify --quick --sample 3", "--sample can't be used with --quick.", "help certify"),
     (
       "simulate 2 --live",
       "--live works only with \(Curriculum.chapters(with: .cluster).listDescription).",

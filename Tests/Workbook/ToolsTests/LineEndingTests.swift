@@ -4,6 +4,7 @@ import Grading
 import Testing
 import Tracing
 
+@testable import Benchmarks
 @testable import CLI
 @testable import ClusterTools
 @testable import CommandSupport
@@ -77,9 +78,7 @@ import Tracing
     let equivalents = EquivalentMutants(try windows.context.read(EquivalentMutants.path))
     #expect(equivalents.errors.isEmpty)
     #expect(equivalents.reasons == EquivalentMutants(try unix.read(EquivalentMutants.path)).reasons)
-    #expect(
-      try RecordedTable.mutationResults.lines(in: windows.context)
-        == RecordedTable.mutationResults.lines(in: unix.context))
+    #expect(try RecordedTable.lines(in: windows.context) == RecordedTable.lines(in: unix.context))
     for chapter in Curriculum.chapters {
       let path = "Tests/Mutants/\(chapter.folder).md"
       let mutants = Catalog(try unix.read(path), file: path).mutants

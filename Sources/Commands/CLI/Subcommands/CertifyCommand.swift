@@ -3,10 +3,9 @@ extension Subcommand {
   static let certify = Subcommand(
     name: "certify", summary: "Test that the graders reject known bugs and accept correct code.",
     usage: [
-      "<step>", "[<chapter>] [--only <name> | --sample <n> [--seed <seed>] | --record]",
-      "[<chapter>] --changed [--sample <n> [--seed <seed>]] [--seconds <n>]",
+      "<step>", "[<chapter>] --quick", "[<chapter>] [--only <name> | --sample <n> [--seed <seed>]]",
       "[<chapter>] --generate [--sample <n> [--seed <seed>] | --only <id>] [--list]",
-      "[<chapter>] --generate [--record | --explained]",
+      "[<chapter>] --generate --explained",
       "[<chapter> | <step>] --engines [--only <name> | --sample <n> [--seed <seed>]]",
       "[<chapter> | <step>] --experiments [--only <name>]",
     ],
@@ -16,36 +15,34 @@ extension Subcommand {
         "<step>", "A step to test on its mutants, the chapter's variants, and the solution."),
     ],
     options: [
+      .init("--quick", "Grade each mutant on its own step, and nothing else."),
       .init("--only <name>", "Grade only the mutant or variant with this name or generated ID."),
       .init("--sample <n>", "Grade a random sample of this many entries."),
       .init("--seed <seed>", "The random seed for the sample. (default: 1)"),
-      .init("--changed", "Grade every step changed since the last full run, then the sample."),
-      .init("--seconds <n>", "With --changed, fail after this long, and list the remaining steps."),
       .init("--engines", "Turn off the scripted checks, and count what the generated ones catch."),
       .init("--experiments", "Run only the commands that the chapters tell learners to try."),
       .init("--generate", "Use mutants generated from the solutions."),
       .init("--explained", "With --generate, use only the mutants that equivalent.md lists."),
       .init("--list", "List the generated mutants without grading them."),
-      .init("--record", "Write the results for whole chapters to Tests/Measurements.md."),
     ],
     examples: [
       .init("certify 4.5", "Test the checks of step 4.5 after changing them."),
+      .init("certify --quick", "Check that every known bug is still caught."),
       .init("certify 1", "Grade everything in Tests/Mutants/01-Tasks.md."),
       .init("certify --only reads-concurrently", "Grade one entry."),
-      .init("certify --changed --sample 20 --seed 7", "Grade 20 entries, plus whatever changed."),
       .init("certify 3 --generate", "Grade every small mutation of chapter 3's solution."),
     ],
     exitCodes: .codes(
       success:
         "Every mutant was killed by its rule and every variant was accepted. With --generate, "
         + "every mutant was killed, doesn't compile, or is listed as equivalent.",
-      failure: "An entry failed, time ran out, or an error occurred.") + [.interrupted],
+      failure: "An entry failed, or an error occurred.") + [.interrupted],
     notes: [
       "Results are cached by content in .build/certify, so an interrupted run resumes where it "
         + "stopped, and editing a comment doesn't invalidate the cache. To start over, delete "
         + "that folder.",
-      "Each recorded row names its commit. With --sample, --record only marks the rows whose "
-        + "catalogs have changed since.",
+      "--quick leaves out the variants, the experiments, each mutant's earlier steps, and locating "
+        + "its bug. It can't tell you whether a correct answer is rejected.",
       "Your own files aren't used. In the matrix, ✓ marks a passed step, ✗ a failed step, and · a "
         + "step that wasn't graded.",
       "A generated mutant is killed if any step of its chapter rejects it. A mutant that doesn't "

@@ -41,6 +41,19 @@ extension Catalog {
     }
   }
 
+  /// Returns the chapters' mutants, each to be graded on its own step and on nothing else.
+  static func mutantsOnOwnSteps(of chapters: [Chapter], in context: CommandContext) throws -> [Item]
+  {
+    try entries(of: chapters, in: context) { all in all.filter { $0.brokenRule != nil } }
+      .map { item in
+        var item: Item = item
+        item.job.steps = [item.mutant.step]
+        item.job.locatesBug = false
+        item.mutant.experiments = []
+        return item
+      }
+  }
+
   private static func entries(
     of chapters: [Chapter], in context: CommandContext,
     choosing choose: ([Mutant]) throws -> [Mutant]

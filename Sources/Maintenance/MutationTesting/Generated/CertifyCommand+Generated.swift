@@ -21,9 +21,6 @@ extension CertifyCommand {
     let problems = equivalents.errors.map(\.description) + staleErrors
     guard problems.isEmpty else { throw WorkbookError(problems.joined(separator: "\n")) }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
-    if arguments.has("--record"), sample != nil || only != nil || arguments.has("--list") {
-      throw UsageError("--record can't be used with --sample, --only or --list.")
-    }
     let pool = allMutants.filter {
       !arguments.has("--explained") || equivalents.reasons[$0.id] != nil
     }
@@ -51,14 +48,11 @@ extension CertifyCommand {
       guard let problem = outcome(of: mutants[$0], $1).problem else { return }
       console.write(mutants[$0].lines(problem, style: console.style))
     }
-    let results = zip(mutants, grades).compactMap { mutant, grade in
-      grade.map { (mutant: mutant, outcome: outcome(of: mutant, $0)) }
+    let results = zip(mutants, grades).map { mutant, grade in
+      (mutant: mutant, outcome: outcome(of: mutant, grade))
     }
     console.write(
       GeneratedOutcome.table(results: results, chapters: chapters, style: console.style))
-    if arguments.has("--record") {
-      try MutationReport.update(in: context) { $0.record(results, chapters: chapters) }
-    }
     return printTotals(results.map(\.outcome.isSuccess), to: console)
   }
 }
