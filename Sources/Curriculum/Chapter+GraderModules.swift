@@ -3,7 +3,9 @@ package import Grading
 extension Chapter {
   /// The modules in the chapter's runner that can affect a verdict, other than the learner's.
   ///
-  /// A test compares this list with what the graders import.
+  /// `GraderCache` and `certify` both key their results on these. The manifest can't share code
+  /// with the package, and scanning the imports would slow down every step, so `ManifestTests`
+  /// compares this list with the runner's dependencies.
   package var graderModules: [String] {
     var modules: [String] = [
       "Raft", "Contracts", "Platform", "SwiftSource", "Simulator", "Tracing", "Grading",

@@ -1,5 +1,6 @@
 package import Foundation
 internal import Platform
+internal import Releases
 
 /// The workbook's own code, which an editor's Rename Symbol or Replace All can change by accident.
 ///

@@ -111,20 +111,17 @@ package struct GradingSession: Sendable {
   /// - Returns: The step's result, after that of the first such step that now fails, if any.
   package func gradeWithWaitingSteps(_ step: Step) async throws -> [StepResult] {
     guard target == .learner else { return [try await grade(step)] }
-    let waiting: [Step] = chapter.steps(waitingFor: step)
-    var (result, unlocksFailure): (StepResult, Bool) = try await showingProgress { progress in
+    var (result, waiting): (StepResult, [Step]) = try await showingProgress { progress in
       // This starts at once to save time. Returning without its answer cancels it.
-      async let fails: Bool = anyCheckFails(of: waiting, unlockedBy: step)
+      async let suspects: [Step] = waitingStepsToRegrade(after: step)
       let verdict: StepResult = try await launcher.grade(step, of: chapter, target: target)
       progress.add(verdict)
-      return (verdict, verdict.status == .passed ? try await fails : false)
+      return (verdict, verdict.status == .passed ? try await suspects : [])
     }
     guard result.status == .passed else { return [try await explainAlone(result, rule: nil)] }
     // Only a whole step gives the failure, and the run numbers, that `check` shows for it.
     let verdicts: [StepResult] = try await showingProgress(after: [result]) { progress in
-      try await launcher.grade(chapter, steps: unlocksFailure ? waiting : [], target: target) {
-        progress.add($0)
-      }
+      try await launcher.grade(chapter, steps: waiting, target: target) { progress.add($0) }
     }
     guard let failure = verdicts.first(where: \.isFailure) else {
       result.stepsToWrite = try await launcher.stepsToWrite(of: chapter, afterPassing: step)
@@ -135,13 +132,14 @@ package struct GradingSession: Sendable {
     return try await lookingForBug { [await explainer.explain(failure), result] }
   }
 
-  /// Runs only those checks of earlier steps that `step` allows to run, and that once had to wait.
-  private func anyCheckFails(of waiting: [Step], unlockedBy step: Step) async throws -> Bool {
+  /// Runs only the checks that were waiting for `step`, and returns their steps if any fails.
+  private func waitingStepsToRegrade(after step: Step) async throws -> [Step] {
+    let waiting: [Step] = try await launcher.steps(waitingFor: step, in: chapter)
     var narrowed: StepLauncher = launcher
     narrowed.onlyUnlockedBy = step.id
     narrowed.writesPages = false
-    return try await narrowed.grade(chapter, steps: waiting, target: target)
-      .contains(where: \.isFailure)
+    let results: [StepResult] = try await narrowed.grade(chapter, steps: waiting, target: target)
+    return results.contains(where: \.isFailure) ? waiting : []
   }
 
   private func gradeAndExplain(_ step: Step, rule: String?) async throws

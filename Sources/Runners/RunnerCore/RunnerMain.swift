@@ -78,6 +78,7 @@ extension RunnerMain {
     switch request.command {
     case .check: check(request, with: grader)
     case .rules: return .lines(rules(request, grader: grader))
+    case .waiting: return .lines(stepsWaiting(for: request, grader: grader))
     case .explore: return try (grader as? any ExplorationProvider.Type)?.explore(options)
     case .simulate:
       RunLog.start(.simulating)
@@ -118,8 +119,6 @@ extension RunnerMain {
       grader.checks(for: step, extraRuns: options.number(.runs, default: 0))
     }
     if checks.isEmpty { fail("This runner has no step \(step).", code: 64) }
-    let rules = StepRules(checks)
-    checks = checks.map { $0.quoting(rules) }
     if options[.engines] != nil { checks = checks.filter(\.isEngine) }
     if let id = options[.rule] { checks = checks.filter { $0.rules.contains { $0.id == id } } }
     if let last = options[.unlockedBy].flatMap(StepID.init(prefixOf:)) {
@@ -145,6 +144,15 @@ extension RunnerMain {
       }
       return "\(StepLauncher.pagesDirectory)/\(file.lastPathComponent)"
     }
+  }
+
+  private static func stepsWaiting(for request: RunnerRequest, grader: any ChapterGrader.Type)
+    -> [String]
+  {
+    let steps: [Step] = Curriculum.chapter(request.chapter)?.steps ?? []
+    return steps.prefix { $0.id != request.step }.filter { earlier in
+      grader.checks(for: earlier.id, extraRuns: 0).contains { $0.laterStep == request.step }
+    }.map(\.number)
   }
 
   /// Returns the heading and the distinct rules of each requested step, or only the IDs.

@@ -51,7 +51,7 @@ extension RandomHistory.Property {
     "A leader commits the last entry from its own term that a quorum has stored.",
     section: "§5.4.2", in: "advanceCommitIndex")
   package static let currentTermOnly: Self = Self(
-    CommitRule.statement, section: "§5.4.2, Figure 8", ids: ["4.6.current-term-only"],
+    .currentTermOnly,
     in: "advanceCommitIndex")
   static let applying: Self = Self(
     "A server applies each committed entry once, in order.", section: "Figure 2",

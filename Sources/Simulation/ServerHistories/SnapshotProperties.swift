@@ -31,8 +31,7 @@ extension RandomHistory.Property {
     ids: ["9.8.replaces-log"], in: "receive(_: InstallSnapshot)")
   static let installedState: Self = Self(
     "An installed snapshot replaces the store, and everything it covers is committed and applied.",
-    section: "§7, Figure 13", ids: ["9.8.replaces-log"], in: "receive(_: InstallSnapshot)"
-  ).asDetail()
+    section: "§7, Figure 13", under: beyondLog.rules, in: "receive(_: InstallSnapshot)")
   static let keepsRest: Self = Self(
     "If the log has the snapshot's last entry, the entries after it stay.",
     section: "§7, Figure 13", ids: ["9.8.keeps-suffix"], in: "receive(_: InstallSnapshot)")

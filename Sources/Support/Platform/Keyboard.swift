@@ -21,7 +21,9 @@ package enum Keyboard {
 
   private static var isInForeground: Bool { tcgetpgrp(STDIN_FILENO) == getpgrp() }
 
-  /// Starts reading, unless the input or the output is redirected. Call `stop()` before exiting.
+  /// Starts reading, unless the input or the output is redirected.
+  ///
+  /// Call `stop()` when you're done. `Interrupts.exit` and `CurrentProcess.exec` do so themselves.
   ///
   /// - Parameters:
   ///   - marksPastes: Whether the terminal can be asked to mark pasted text.

@@ -1,3 +1,4 @@
+import Curriculum
 import Testing
 
 @testable import Grading
@@ -22,14 +23,13 @@ import Testing
   func `the advice for a forbidden call fits the chapter`(
     _ number: String, _ call: String, _ advice: String
   ) throws {
-    let source = SourceFile("actor State {\n  func first() { \(call) }\n}")
+    let source = SourceFile("actor State {\n  let first = { \(call) }\n}")
     let rule = Rule("\(number).rule", "A rule.", section: "§5.2")
     let process = FinishedProcess(
       report: [.checking(rule, call: "first()"), .passed(peakMemory: 7)], output: "",
       exitStatus: .exited(0))
-    let result = process.result(
-      for: Step(try #require(StepID(number)), "A step", ["first"]), file: "State.swift",
-      source: source)
+    let step: Step = try #require(Curriculum.step(number)).step
+    let result = process.result(for: step, file: "State.swift", source: source)
     let quoted: Rule = try #require(result.violation).rule
     #expect((quoted.detail ?? quoted.statement).contains(advice))
   }

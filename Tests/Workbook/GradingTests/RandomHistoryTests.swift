@@ -99,15 +99,15 @@ import Testing
     let event = RandomHistory.Property("It grows.", section: "", ids: ["1.1.grows"], in: "push")
     let violation = Self.order.during(event).violation(
       at: "1.1", "", [], expected: "1", actual: "2")
-    #expect(violation.rule == Rule("1.1.grows", Self.order.statement, section: "stacks"))
+    #expect(violation.rule.id == "1.1.grows" && violation.rule.statement == "It grows.")
+    #expect(violation.rule.detail == "\(Self.order.statement) (stacks)")
     #expect(violation.functions == ["push", "pop"])
   }
 
   @Test func `a failure cites the property, and is the same on every run`() throws {
     let violation = try shrunkViolation(capacity: 2)
-    #expect(
-      violation.rule
-        == Rule("1.1.history", "The last value in is the first out.", section: "stacks"))
+    #expect(violation.rule.id == "1.1.history")
+    #expect(violation.rule.detail == "The last value in is the first out. (stacks)")
     #expect(violation.functions == ["pop"])
     #expect(try shrunkViolation(capacity: 2) == violation)
   }

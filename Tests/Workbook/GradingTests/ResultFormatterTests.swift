@@ -2,6 +2,7 @@ import Curriculum
 import Simulator
 import Testing
 
+@testable import Feedback
 @testable import Grading
 
 /// Pins the exact wording and layout of every kind of result.

@@ -3,6 +3,7 @@ import Foundation
 import Simulator
 import Testing
 
+@testable import Feedback
 @testable import Grading
 @testable import Platform
 @testable import SwiftSource

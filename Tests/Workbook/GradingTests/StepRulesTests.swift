@@ -1,16 +1,12 @@
 import Testing
 
+@testable import Feedback
 @testable import Grading
 
 @Suite(.concurrent) struct StepRulesTests {
   private static let declared = Rule("1.1.order", "Files are read in order.", section: "§1")
-  private static let other = Rule("1.1.order", "So are empty files.", section: "§2")
-  private static let checks: [Check] = [failing(with: other).asDetail(), failing(with: declared)]
-  private let rules = StepRules(Self.checks)
-
-  private static func failing(with rule: Rule) -> Check {
-    Check(rule, call: "read()") { throw rule.violation("It failed.", expected: "1", actual: "2") }
-  }
+  private static let other: Rule = declared.detailed(by: "So are empty files.", section: "§2")
+  private let rules = StepRules([Self.other, Self.declared].map { Check($0) { _ in } })
 
   @Test func `a rule is listed once, above its details`() {
     #expect(
@@ -19,28 +15,12 @@ import Testing
       ])
   }
 
-  @Test func `a failure quotes the declared statement, and then its own`() throws {
-    let quoted: [Rule?] = Self.checks.map { check in
-      #expect(throws: RuleViolation.self) { try check.quoting(rules).run() }?.rule
-    }
-    #expect(quoted == [Self.declared.detailed(by: "So are empty files. (§2)"), Self.declared])
-  }
-
-  @Test func `so does a failure after shrinking`() throws {
-    let violation: RuleViolation = Self.other.violation("It failed.", expected: "1", actual: "2")
-    let check = Check(Self.declared, call: "read()") {
-      throw ShrinkableViolation(violation: violation) { violation }
-    }
-    let thrown: ShrinkableViolation = try #require(throws: ShrinkableViolation.self) {
-      try check.quoting(rules).run()
-    }
-    #expect(thrown.violation.rule.statement == Self.declared.statement)
-    #expect(try thrown.shrink()?.rule == thrown.violation.rule)
+  @Test func `a detail that repeats the statement is left out`() {
+    #expect(Self.declared.detailed(by: Self.declared.statement, section: "§2") == Self.declared)
   }
 
   @Test func `a short screen keeps the detail instead of the statement`() {
-    let violation: RuleViolation = rules.declaration(of: Self.other)
-      .violation("It failed.", expected: "1", actual: "2")
+    let violation: RuleViolation = Self.other.violation("It failed.", expected: "1", actual: "2")
     let result = StepResult(
       step: Step("1.1", "Reading", ["read"]), status: .failed, violation: violation)
     func text(rows: Int) -> String {

@@ -4,6 +4,7 @@ import Platform
 import SwiftSource
 import Testing
 
+@testable import Feedback
 @testable import Grading
 @testable import Simulator
 

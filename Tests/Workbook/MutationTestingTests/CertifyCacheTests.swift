@@ -35,14 +35,14 @@ import Testing
     }
   }
 
-  @Test(arguments: Curriculum.chapters.map(\.number))
-  func `both caches watch every module that the graders import`(_ number: Int) throws {
-    let chapter = try #require(Curriculum.chapter(number))
+  @Test(arguments: ["WorkbookVersion", "Release", "PuzzleScreen", "PuzzleTable", "ChapterProblem"])
+  func `raising the version or rewording a screen keeps the cached results`(_ name: String) throws {
     let sources = GraderSources(
       context: CommandContext(root: TestWorkbook.repositoryRoot, console: .silent))
-    let imported = try sources.modules(for: chapter) + ["Solution\(chapter.folder.prefix(2))"]
-    #expect(Set(imported).subtracting(chapter.graderModules) == [])
-    #expect(imported.contains("Raft"))
+    let file: String = try #require(
+      sources.swiftFiles(under: "Sources").first { $0.hasSuffix("/\(name).swift") })
+    let roots: [String] = try Curriculum.chapters.flatMap(sources.roots(for:))
+    #expect(!roots.unique.flatMap(sources.swiftFiles(under:)).contains(file))
   }
 
   @Test func `editing any module that a grader uses invalidates both caches`() throws {
@@ -62,7 +62,7 @@ import Testing
         .value(named: "a") { computed }
     }
     try chapter.graderModules.forEach(compile)
-    for module in try sources.modules(for: chapter) {
+    for module in chapter.graderModules {
       let root = try #require(try sources.folders(ofModule: module).first)
       let stamps = sources.stamps(of: roots)
       let file = try #require(sources.swiftFiles(under: root).first)
@@ -74,14 +74,13 @@ import Testing
     }
   }
 
-  @Test func `an import whose sources can't be found is an error`() throws {
+  @Test func `a module whose sources can't be found is an error`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    try workbook.write("import Moved", to: "Sources/Runners/RunnerCore/Runner.swift")
     let error = #expect(throws: WorkbookError.self) {
       try GraderSources(context: workbook.context).roots(for: Curriculum.chapters[0])
     }
-    #expect(error?.description.contains("Moved") == true)
+    #expect(error?.description.hasPrefix("Can't find the sources of Raft") == true)
   }
 
   @Test func `a placeholder affects the cache key, but a TODO comment doesn't`() throws {

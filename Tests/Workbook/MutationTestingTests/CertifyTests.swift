@@ -13,7 +13,9 @@ import Testing
 
   /// Gives the workbook a runner, and the sources that `certify` expects to find for it.
   private func prepare(_ workbook: TestWorkbook) throws -> CommandContext {
-    try workbook.write("", to: "Sources/Runners/RunnerCore/Runner.swift")
+    for module in try workbook.chapter(1).graderModules {
+      try workbook.write("", to: "Sources/\(module)/Grader.swift")
+    }
     return try workbook.withProducts()
   }
 
@@ -31,9 +33,8 @@ import Testing
       "## Mutants\n" + mutant("empty: 1.1.contents", function: "readSequentially", "return []")
         + mutant("elsewhere: 1.2.contents", function: "readConcurrently", "does not compile"),
       to: catalogPath)
-    try workbook.write("import Grading", to: "Sources/Runners/RunnerCore/Runner.swift")
     func librariesNeeded(withGrader code: String) async throws -> Int {
-      try workbook.write(code, to: "Sources/Simulation/Grading/Grader.swift")
+      try workbook.write(code, to: "Sources/Grading/Grader.swift")
       try? FileManager.default.removeItem(at: workbook.url.appendingPathComponent(librariesPath))
       #expect(await workbook.run("certify 1.1", in: context) == 0, "\(workbook.output.text)")
       return workbook.list(librariesPath).count { $0.hasSuffix(".so") }

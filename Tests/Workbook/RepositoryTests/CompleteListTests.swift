@@ -1,4 +1,4 @@
-import Curriculum
+import Releases
 import Testing
 
 /// The lists of releases and of unstable compiler features are complete.

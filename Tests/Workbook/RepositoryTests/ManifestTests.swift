@@ -53,6 +53,17 @@ import Testing
     }
   }
 
+  @Test func `a chapter's grader modules are the ones that its runner links`() async throws {
+    let targets: [Manifest.Target] = try await manifest(setting: "SOLUTION=0").targets
+    for chapter in Curriculum.chapters {
+      let runner: Manifest.Target = try #require(
+        targets.first { $0.name == chapter.bareRunnerName })
+      let linked: [String] = runner.dependencies.flatMap(\.values).joined().compactMap(\.self)
+      // `Dashboard` only draws pages.
+      #expect(Set(linked).subtracting(["Dashboard"]) == Set(chapter.graderModules))
+    }
+  }
+
   /// SwiftPM doesn't recompile a module when an indirect dependency changes.
   @Test(arguments: ["OWN_TESTS=1", "SOLUTION=0"])
   func `every target depends directly on what it imports`(_ variable: String) async throws {

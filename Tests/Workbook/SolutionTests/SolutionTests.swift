@@ -1,4 +1,5 @@
 import Curriculum
+import Feedback
 import Foundation
 import Grading
 import GradingSupport

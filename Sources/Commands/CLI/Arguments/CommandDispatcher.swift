@@ -3,6 +3,7 @@ package import Feedback
 internal import Foundation
 internal import Grading
 internal import Platform
+internal import Releases
 
 /// Parses a command line and runs the subcommand that it names.
 package struct CommandDispatcher {

@@ -44,7 +44,6 @@ struct Restarter: Sendable {
     }
     guard status == .exited(0) else { throw WorkbookError(lines.joined(separator: "\n")) }
     progress.end()
-    Keyboard.stop()
     ChildRegistry.terminateAll()
     try CurrentProcess.exec(forwarder, words)
   }

@@ -3,6 +3,7 @@ internal import Feedback
 internal import Foundation
 internal import Networking
 internal import Platform
+internal import Releases
 
 /// The properties of this machine that the workbook depends on.
 struct SystemInfo: Sendable {

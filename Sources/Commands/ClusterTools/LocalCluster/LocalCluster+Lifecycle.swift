@@ -4,6 +4,7 @@ internal import Feedback
 package import Foundation
 internal import Grading
 internal import Platform
+internal import Releases
 internal import Synchronization
 
 extension LocalCluster.Plan {

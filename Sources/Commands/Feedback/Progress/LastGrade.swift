@@ -2,6 +2,7 @@ internal import Curriculum
 internal import Foundation
 package import Grading
 internal import Platform
+internal import Releases
 
 /// Where a chapter stood when it was last graded as a whole. It's never used as a verdict.
 ///

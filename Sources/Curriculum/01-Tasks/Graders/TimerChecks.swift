@@ -11,7 +11,8 @@ extension TasksChecks {
     timerHistories(.restart, count: 15, length: 10)
 
     // A history couldn't say which call crashed.
-    Check("1.9.stop", TimerStage.stop.statement, call: "stopTimer(), with no timer running,") { _ in
+    Check(TimerStage.stop.property.rule(at: "1.9"), call: "stopTimer(), with no timer running,") {
+      _ in
       try runScenario(seeds: 1) { state, _ in
         await state.stopTimer()
         await state.startTimer(.seconds(3)) {}

@@ -15,6 +15,16 @@ extension Chapter {
       Step("1.9", "A restartable timer", ["startTimer", "restartTimer", "stopTimer"]),
       Step("1.10", "Amdahl's law", ["speedup", "measuredSpeedup"], isOptional: true),
     ],
+    alternatives: .tasks,
+    stepAlternatives: [
+      "1.5": .tasks.replacingSleep(with: "await Task.yield()"),
+      "1.6": .tasks.replacingSleep(with: "a continuation"),
+    ],
     simulation: .init(.parts, "a timeline of your file reads from chapter 1"),
     suggestions: [.init("simulate 1", "watch your tasks run in virtual time")])
+}
+
+extension Alternatives {
+  fileprivate static let tasks = Alternatives(
+    threads: "Pass blocking work to threads.run.", sleep: "try await clock.sleep(for:)")
 }

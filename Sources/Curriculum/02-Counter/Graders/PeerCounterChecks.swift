@@ -65,7 +65,7 @@ extension CounterChecks {
   }
 
   private static var clusterCheck: Check {
-    Check("2.7.cluster", PeerCounterProperties.clusterStatement) { check in
+    Check(PeerCounterProperties.neverDecreases.rule(at: "2.7")) { check in
       try check.runSeeds(60, replay: simulateCommand) { simulation in
         let cluster = await CounterCluster<State>(servers: 3, simulation: simulation)
         if let problem = cluster.firstViolation.value {

@@ -7,10 +7,6 @@ enum PeerCounterProperties {
   static let replyHandler: String = "receive(_: Count.Reply, from: ServerID)"
   static let requestHandler: String = "receive(request)"
 
-  static let clusterStatement: String =
-    "A server's count for a peer never decreases and never exceeds the peer's own count. "
-    + "After a round without faults, the two are equal."
-
   static let tick = RandomHistory.Property(
     "tick() returns the highest known count plus one.", section: section, ids: ["2.7.tick"],
     in: "tick")
@@ -39,7 +35,9 @@ enum PeerCounterProperties {
       + "recorded before exchange() returns.", section: section, ids: ["2.7.lost"], in: "exchange")
 
   static let neverDecreases = RandomHistory.Property(
-    clusterStatement, section: section, ids: ["2.7.cluster"], in: "exchange")
+    "A server's count for a peer never decreases and never exceeds the peer's own count. "
+      + "After a round without faults, the two are equal.", section: section, ids: ["2.7.cluster"],
+    in: "exchange")
 
   static let returns = RandomHistory.Property(
     "An exchange returns once each of its requests has succeeded or failed.", section: section,

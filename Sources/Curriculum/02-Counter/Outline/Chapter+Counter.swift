@@ -13,9 +13,20 @@ extension Chapter {
       Step("2.7", "A counter per peer", ["tick", "receive", "exchange"]),
       Step("2.8", "Lock contention", ["add"]),
     ],
+    alternatives: .counter,
+    stepAlternatives: ["2.4": .counter.replacingSleep(with: "a continuation")],
     simulation: .init(.servers, "your servers from chapter 2 on an unreliable network"),
     suggestions: [
       .init("explore 2.2", "run your counter under different schedules"),
       .init("simulate 2", "watch your servers exchange counts"),
     ])
+}
+
+extension Alternatives {
+  fileprivate static let counter = Alternatives(
+    time:
+      "This chapter doesn't need a clock. A waiting task is resumed by the task it's waiting for.",
+    randomness: "If you need unique IDs, use a counter.",
+    threads:
+      "An actor already runs one task at a time, and lastTicket.withLock synchronizes threads.")
 }

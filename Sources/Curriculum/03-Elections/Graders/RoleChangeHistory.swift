@@ -161,8 +161,7 @@ struct RoleChangeHistory<State: ElectionsContract> {
 extension RandomHistory.Property {
   fileprivate static let firstHeartbeat: Self = Self(
     "A leader sends its first heartbeats as soon as it wins.", section: "§5.2",
-    ids: ["3.7.first-heartbeat"], in: "heartbeatIntervalElapsed", "becomeLeader")
+    under: [.firstHeartbeat], in: "heartbeatIntervalElapsed", "becomeLeader")
   fileprivate static let keepsLeading: Self = Self(
-    "A healthy leader keeps leading until it sees a higher term.", section: "§5.2",
-    ids: ["3.7.keeps-leading"], in: "heartbeatIntervalElapsed", "electionTimeoutElapsed")
+    .keepsLeading, in: "heartbeatIntervalElapsed", "electionTimeoutElapsed")
 }

@@ -18,6 +18,7 @@ extension Chapter {
       Step("3.7", "Sending heartbeats", ["heartbeatIntervalElapsed"]),
       Step("3.8", "The cluster", []),
     ],
+    alternatives: .server,
     features: [.cluster, .learnerImplementsServer],
     simulation: .init(
       .clusters(ElectionScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
@@ -25,4 +26,9 @@ extension Chapter {
     suggestions: [
       .init("simulate 3 --servers 5 --faults random", "run your cluster under random faults")
     ])
+}
+
+extension Alternatives {
+  static let server = Alternatives(
+    time: "A server keeps time only by restarting its injected timers, so it doesn't need a clock.")
 }

@@ -10,11 +10,7 @@ extension ReplicationChecks {
 
     conflictHintChecks
 
-    Check(
-      "4.11.sends-immediately",
-      "A leader sends a command immediately if no other command from this term is in flight.",
-      call: "propose(command)"
-    ) { check in
+    Check(.sendsImmediately, call: "propose(command)") { check in
       for servers in 2...5 {
         for olderEntries in [0, 2] {
           try check.runOnce { simulation in
@@ -42,11 +38,7 @@ extension ReplicationChecks {
       }
     }
 
-    Check(
-      "4.11.batches",
-      "Commands that arrive while another is in flight are sent once that one is committed.",
-      call: "receive(reply, from: peer, to: request)"
-    ) { check in
+    Check(.sendsWhenCommitted, call: "receive(reply, from: peer, to: request)") { check in
       for servers in 2...5 {
         try check.withServer(
           State.self, servers: servers,
@@ -130,4 +122,15 @@ extension ReplicationChecks {
         expected: "at most \(limit) requests, including heartbeats", actual: "\(count) requests")
     }
   }
+}
+
+extension Rule {
+  static let sendsImmediately = Rule(
+    "4.11.sends-immediately",
+    "A leader sends a command immediately if no other command from this term is in flight.",
+    section: "chapter 4, Fast log backtracking")
+  static let sendsWhenCommitted = Rule(
+    "4.11.batches",
+    "Commands that arrive while another is in flight are sent once that one is committed.",
+    section: "chapter 4, Fast log backtracking")
 }

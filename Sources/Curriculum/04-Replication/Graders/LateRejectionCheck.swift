@@ -10,8 +10,8 @@ extension ReplicationChecks {
   /// the leader's batches, its no-op, and its use of hints, so this check varies all that it can.
   static var lateRepliesCheck: Check {
     Check(
-      "4.5.catches-up", "That holds however late its replies arrive.",
-      section: "§5.3", call: "receive(reply, from: peer, to: request)"
+      .peerCatchesUp.detailed(by: "That holds however late its replies arrive."),
+      call: "receive(reply, from: peer, to: request)"
     ) { check in
       for commands in unevenCommands + [Array(repeating: "a", count: 7)] {
         let log = Log(commands.map { LogEntry(term: 1, command: $0) })

@@ -1,6 +1,7 @@
 internal import Contracts
 internal import Grading
 internal import Raft
+internal import RaftChecks
 internal import RaftTesting
 internal import Simulator
 
@@ -11,8 +12,9 @@ internal import Simulator
 extension ReplicationChecks {
   static var logReadsCheck: Check {
     Check(
-      "4.10.cost", "Code that reads its whole log for one message or command passes with a note.",
-      section: "chapter 4, The cluster", call: "A server with a long log"
+      costRule.detailed(
+        by: "Code that reads its whole log for one message or command passes with a note."),
+      call: "A server with a long log"
     ) { check in
       try check.runOnce { simulation in
         var survey = LogReadsSurvey<State>(simulation)

@@ -33,7 +33,7 @@ extension ReplicationChecks {
     mixedCluster([(.leaderCrashes, servers: 3...3), (.random, servers: 2...4)])
     swarm(seeds: 1...40)
     costComparison(Load.replication)
-    logReadsCheck.asDetail()
+    logReadsCheck
   }
 }
 

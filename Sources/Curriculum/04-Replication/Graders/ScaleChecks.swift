@@ -84,10 +84,7 @@ extension ReplicationChecks {
   /// Catches an in-flight count that isn't decremented when a message is lost, a leader that gives
   /// up on a peer, and a limit on backtracking.
   static var longOutageCheck: Check {
-    Check(
-      "4.5.catches-up", "A peer gets everything it missed, no matter how long it was unreachable.",
-      section: "§5.3", call: "heartbeatIntervalElapsed()"
-    ) { check in
+    Check(.peerCatchesUp, call: "heartbeatIntervalElapsed()") { check in
       try check.runOnce { simulation in
         let followers = ModelFollowers([2, 3])
         let isUnreachable = Mutex(true)
@@ -185,4 +182,10 @@ extension ServerHarness where State: ReplicationContract {
     _ = followers.reply(AnyMessage(request), peer)
     await deliver(request)
   }
+}
+
+extension Rule {
+  static let peerCatchesUp = Rule(
+    "4.5.catches-up", "A peer gets everything it missed, no matter how long it was unreachable.",
+    section: "§5.3")
 }

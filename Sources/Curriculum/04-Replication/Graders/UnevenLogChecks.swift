@@ -32,16 +32,9 @@ extension ReplicationChecks {
     }.asEngine()
   }
 
-  static var latestEntriesStatement: String {
-    "A request carries the entry at nextIndex, however new or large that entry is."
-  }
-
   /// Follows a log to its end, because a leader's no-op can make up the whole of its first batch.
   static var everyBatchCheck: Check {
-    Check(
-      "4.3.latest-entries", latestEntriesStatement,
-      section: "§5.3", call: "makeAppendEntries(for: peer)"
-    ) { check in
+    Check(.latestEntries, call: "makeAppendEntries(for: peer)") { check in
       for commands in unevenCommands {
         // S1 and S2 aren't a quorum, so nothing is committed.
         try check.withServer(State.self, servers: 5) { harness in

@@ -11,11 +11,7 @@ extension DisksChecks {
   @Checks static var leaderDiskChecks: [Check] {
     Checks.defaults(call: "submit(command)")
 
-    Check(
-      "5.8.own-disk",
-      "A leader counts itself toward a quorum only for entries that are on its disk.",
-      section: "§5.3; dissertation, §10.2.1", call: "advanceCommitIndex()"
-    ) { check in
+    Check(.ownDisk, call: "advanceCommitIndex()") { check in
       // Try clusters of one to four servers, with every possible number of responsive peers.
       let clusters = (1...4).flatMap { count in (0..<count).map { (count, $0) } }
       for (servers, responsivePeers) in clusters {
@@ -52,10 +48,7 @@ extension DisksChecks {
       }
     }
 
-    Check(
-      "5.8.commits", "If its own write completes a quorum, a leader commits and responds.",
-      section: "§5.3"
-    ) { check in
+    Check(.commitsOwnWrite) { check in
       for servers in 1...3 {
         try check.runSeeds(15, onDeadlock: .ignored) { simulation in
           let harness = try await makeLeader(
@@ -108,12 +101,7 @@ extension DisksChecks {
       }
     }
 
-    Check(
-      "5.8.leader-only",
-      "A server rejects a command if and only if it isn't the leader. A leader that steps down "
-        + "reports an unknown outcome.",
-      section: "§8"
-    ) { check in
+    Check(.leaderOnly) { check in
       try check.runOnce(onDeadlock: .violatesRuleBecause("S1 never responded to a client.")) {
         simulation in
         let harness = DiskHarness<State>(simulation)
@@ -257,11 +245,7 @@ extension DisksChecks {
   }
 
   @Checks static var groupCommitChecks: [Check] {
-    Check(
-      "5.11.group-commit",
-      "Calls to persist() that queue up while the disk is busy share the next fsync.",
-      section: "chapter 5, step 5.11", call: "persist()"
-    ) { check in
+    Check(.groupCommit, call: "persist()") { check in
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation)
         var saves: [Task<Void, any Error>] = []
@@ -283,7 +267,7 @@ extension DisksChecks {
       }
     }
 
-    State.keepsUpWithSlowDisk(rule: "5.11.group-commit").asDetail().onViolation {
+    State.keepsUpWithSlowDisk(detailing: .groupCommit).onViolation {
       throw IncompleteStep(
         "Calls to persist() share fsyncs, but their queue doesn't drain. With a new entry every "
           + "5 ms and an fsync that takes 20 ms, a call was still waiting after 150 ms.")
@@ -306,4 +290,21 @@ extension DiskHarness {
   fileprivate func submit(_ text: String) async -> Contracts.Outcome {
     await server.submit(KeyValue.Operation.put(key: text, value: text).command)
   }
+}
+
+extension Rule {
+  static let ownDisk = Rule(
+    "5.8.own-disk", "A leader counts itself toward a quorum only for entries that are on its disk.",
+    section: "§5.3; dissertation, §10.2.1")
+  static let commitsOwnWrite = Rule(
+    "5.8.commits", "If its own write completes a quorum, a leader commits and responds.",
+    section: "§5.3")
+  static let leaderOnly = Rule(
+    "5.8.leader-only",
+    "A server rejects a command if and only if it isn't the leader. A leader that steps down "
+      + "reports an unknown outcome.", section: "§8")
+  fileprivate static let groupCommit = Rule(
+    "5.11.group-commit",
+    "Calls to persist() that queue up while the disk is busy share the next fsync.",
+    section: "chapter 5, step 5.11")
 }

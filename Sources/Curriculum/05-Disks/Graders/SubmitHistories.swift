@@ -142,12 +142,10 @@ private struct SubmitHistory<State: DisksContract> {
 extension RandomHistory.Property {
   fileprivate static let redirects: Self = Self(
     "Any server but the leader rejects a command, and names the leader if it knows one.",
-    section: "§8", ids: ["5.8.leader-only"], in: "submit")
+    section: "§8", under: [.leaderOnly], in: "submit")
   fileprivate static let answersClients: Self = Self(
-    "If its own write completes a quorum, a leader commits and responds.", section: "§5.3",
-    ids: ["5.8.commits"], in: "submit", "persist")
+    .commitsOwnWrite, in: "submit", "persist")
   fileprivate static let countsDurableEntries: Self = Self(
-    "A leader counts itself toward a quorum only for entries that are on its disk.",
-    section: "§5.3; dissertation, §10.2.1", ids: ["5.8.own-disk"], in: "persist",
+    .ownDisk, in: "persist",
     "advanceCommitIndex")
 }

@@ -13,7 +13,10 @@ extension Chapter {
       Step("6.7", "Causal consistency", ["isCausallyConsistent"]),
       Step("6.8", "Classifying five stores", ["strongestModel"]),
       Step("6.9", "Checking keys separately", ["linearizationByKey"], isOptional: true),
-    ], simulation: .init(.clients, "a history of client operations, verified by your checker"),
+    ],
+    alternatives: Alternatives(
+      time: "This chapter doesn't need a clock. Each operation records when it happened."),
+    simulation: .init(.clients, "a history of client operations, verified by your checker"),
     suggestions: [
       .init("simulate 6", "watch your linearizability checker at work"),
       .init("explore 6 --model sequential", "see what one model allows and a stronger one forbids"),

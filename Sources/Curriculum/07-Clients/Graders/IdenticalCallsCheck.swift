@@ -7,11 +7,7 @@ internal import Simulator
 extension ClientsChecks {
   /// Covers what the random histories can't, because they tell calls apart by their operations.
   static var identicalCallsCheck: Check {
-    Check(
-      "7.5.own-response", "Calls can be concurrent, and each call gets its own response.",
-      section: "§8",
-      call: "execute(operation)"
-    ) { check in
+    Check(RandomHistory.Property.ownResponse.rule(at: "7.5"), call: "execute(operation)") { check in
       let create = KeyValue.Operation.compareAndSet(key: "x", expected: nil, value: "1")
       for operation in [.get(key: "x"), .put(key: "x", value: "1"), .delete(key: "x"), create] {
         try check.runSeeds(4) { simulation in

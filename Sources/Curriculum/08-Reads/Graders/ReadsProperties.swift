@@ -32,8 +32,7 @@ extension RandomHistory.Property {
     "Only a leader sends heartbeats. It sends every round to every peer, and schedules the next.",
     section: "§5.2", in: "heartbeatIntervalElapsed")
   static let ownTerm: Self = Self(
-    Rule.sendsAsLeaderStatement, section: "§5.1, §5.2",
-    ids: ["8.3.own-term"], in: "heartbeatIntervalElapsed", "confirmLeadership")
+    .sendsAsLeader(step: "8.3"), in: "heartbeatIntervalElapsed", "confirmLeadership")
   static let staysLeader: Self = Self(
     "A leader that hears from a quorum stays leader, even if its peers reply slowly.",
     section: checkQuorum, ids: ["8.5.slow-peers"], in: "checkQuorum")

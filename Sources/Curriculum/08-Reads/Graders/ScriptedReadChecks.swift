@@ -8,10 +8,8 @@ internal import Tracing
 /// The checks whose situations a random history would reach only by luck.
 extension ReadsChecks {
   static var idleLogCheck: Check {
-    Check(
-      "8.4.no-entry", "A read adds nothing to the log.", section: "§8; dissertation, §6.4",
-      call: "read(key)"
-    ) { check in
+    Check(CallRule.addsNothing.property(for: .read(key: "")).rule(at: "8.4"), call: "read(key)") {
+      check in
       try check.runOnce { simulation in
         let harness = await ServerHarness<State>.leader(
           in: simulation, replyDelay: .milliseconds(5))

@@ -74,6 +74,6 @@ extension DiskHistory {
 extension RandomHistory.Property {
   fileprivate static let overlaps: Self = Self(
     "Calls to `persist` can overlap. Each returns only when its state is durable, even if it has "
-      + "nothing new to write.", section: "chapter 5, step 5.5", ids: ["9.5.concurrent"],
+      + "nothing new to write.", section: "chapter 5, step 5.5", under: [.concurrentPersists],
     in: "persist")
 }

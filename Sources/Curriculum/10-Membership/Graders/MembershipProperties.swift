@@ -64,8 +64,7 @@ extension RandomHistory.Property {
     in: "canChangeConfiguration")
   static let waits: Self = Self(
     "A new server can't join while its log is behind.", section: "dissertation, §4.2.1",
-    ids: ["10.4.fast-round"], in: "catchUp"
-  ).asDetail()
+    under: [.fastRound], in: "catchUp")
   static let member: Self = Self(
     "A server is a member as soon as its latest configuration includes it.",
     section: "dissertation, §4.2.2", ids: ["10.5.member"], in: "canCampaign")
@@ -181,8 +180,7 @@ extension RandomHistory.Property {
     ids: ["10.11.late-reply"], in: "recordAck")
   static let jointUnderLoad: Self = Self(
     "A leader completes a joint change even while commands keep arriving.", section: "§6",
-    ids: ["10.10.cluster"], in: "leaveJointConfiguration"
-  ).asDetail()
+    under: [.jointConsensus], in: "leaveJointConfiguration")
   static let noEntry: Self = Self(
     "A read adds nothing to the log.", section: "dissertation, §6.4", ids: ["10.11.no-entry"],
     in: "usesReadIndex")
@@ -193,17 +191,17 @@ extension RandomHistory.Property {
     "Repeated calls to `catchUp` don't erase a new server's progress, however slow it is.",
     section: "dissertation, §4.2.1", in: "catchUp")
   static let applies: Self = Self(
-    "Newly committed entries are applied.", section: "§5.3", ids: ["10.2.commits"],
+    "Newly committed entries are applied.", section: "§5.3", under: commits.rules,
     in: "advanceCommitIndex", "applyCommitted")
   static let noActiveLeader: Self = Self(
     "A server has no active leader until it wins or hears from the leader of its term.",
-    section: "dissertation, §4.2.3", ids: ["10.6.grants"], in: "hasActiveLeader")
+    section: "dissertation, §4.2.3", under: grants.rules, in: "hasActiveLeader")
   static let repliesWithTerm: Self = Self(
     "A pre-vote reply carries the receiver's current term.", section: "dissertation, §9.6",
     in: "receive(_: PreVote)")
   static let keepsVote: Self = Self(
     "A leader keeps its term and vote when its election timer fires, even if it steps down.",
-    section: "dissertation, §6.2", ids: ["10.8.steps-down"], in: "electionTimeoutElapsed")
+    section: "dissertation, §6.2", under: stepsDown.rules, in: "electionTimeoutElapsed")
   static let timeoutKeepsVote: Self = Self(
     "A server keeps its vote until its term changes, even if its election times out.",
     section: "§5.2", ids: ["10.8.keeps-vote"], in: "electionTimeoutElapsed")
@@ -216,16 +214,16 @@ extension RandomHistory.Property {
     in: "electionTimeoutElapsed")
   static let jointMember: Self = Self(
     "During joint consensus, a server in either configuration can campaign.", section: "§6",
-    ids: ["10.10.elects"], in: "canCampaign")
+    under: jointElection.rules, in: "canCampaign")
   static let jointPreVote: Self = Self(
     "During joint consensus, a pre-vote goes to both configurations and needs a majority of each.",
-    section: "§6", ids: ["10.10.elects"], in: "requestPreVotes", "isQuorum")
+    section: "§6", under: jointElection.rules, in: "requestPreVotes", "isQuorum")
   static let jointKeepsOld: Self = Self(
     "At a joint entry, `configuration(at:)` still returns the old servers.", section: "§6",
-    ids: ["10.10.joint-quorum"], in: "configuration")
+    under: jointQuorum.rules, in: "configuration")
   static let jointSnapshot: Self = Self(
     "A server takes no snapshot while its last applied configuration is joint.", section: "§6",
-    ids: ["10.10.joint-quorum"], in: "takeSnapshot")
+    under: jointQuorum.rules, in: "takeSnapshot")
   static let follower: Self = Self(
     "A follower stores and commits what its leader sends.", section: "§5.3", in: "appendEntries")
 

@@ -69,47 +69,6 @@ package struct ForbiddenAPI: Sendable {
     "injected.threads", "Don't use the system's threads, queues or locks.",
     section: "chapter 1, injected dependencies")
 
-  /// Returns `rule` with a detail about the dependencies that the step's chapter injects.
-  static func rule(_ rule: Rule, step: StepID) -> Rule {
-    let detail: String? =
-      switch (rule, step.chapter) {
-      case (threadsRule, 1): "Pass blocking work to threads.run."
-      case (_, 1): nil
-      case (timeRule, 2):
-        "This chapter doesn't need a clock. A waiting task is resumed by the task it's waiting for."
-      case (timeRule, 3), (timeRule, 4), (timeRule, 5), (timeRule, 9):
-        "A server keeps time only by restarting its injected timers, so it doesn't need a clock."
-      case (timeRule, 6):
-        "This chapter doesn't need a clock. Each operation records when it happened."
-      case (timeRule, 7) where ["7.4", "7.5", "7.6"].contains(step):
-        "A client waits only by calling network.backOff()."
-      case (timeRule, 7), (randomnessRule, 7):
-        "The state machine must be deterministic, but this call gives each server a different "
-          + "value."
-      case (timeRule, 8):
-        "A server keeps time only with its injected timers and its lease's clock."
-      case (randomnessRule, 2):
-        "If you need unique IDs, use a counter."
-      case (threadsRule, 2):
-        "An actor already runs one task at a time, and lastTicket.withLock synchronizes threads."
-      case (threadsRule, _):
-        "Use tasks, and let Swift isolate them."
-      default: nil
-      }
-    return detail.map { rule.detailed(by: $0) } ?? rule
-  }
-
-  /// Returns what the step's code should write instead of sleeping on the system clock.
-  static func replacementForSleep(in step: StepID) -> String {
-    switch step {
-    case "1.5": "await Task.yield()"
-    case "1.6", "2.4": "a continuation"
-    case "7.4", "7.5", "7.6": "try await network.backOff()"
-    case _ where step.chapter == 1: "try await clock.sleep(for:)"
-    default: "a continuation, or await Task.yield()"
-    }
-  }
-
   static let isolationRule = Rule(
     "isolation.unchecked",
     "Don't bypass the compiler's concurrency checks. They protect your code from data races.",
@@ -148,11 +107,11 @@ package struct ForbiddenAPI: Sendable {
 }
 
 extension ForbiddenAPI.Call {
-  func violation(in step: StepID) -> RuleViolation {
+  func violation(in step: Step) -> RuleViolation {
     let isSleep: Bool = rule == ForbiddenAPI.timeRule && spelling.hasSuffix("sleep")
-    return ForbiddenAPI.rule(rule, step: step).violation(
+    return step.alternatives.detailing(rule).violation(
       "Line \(line) uses \(spelling), which isn't allowed in this workbook.",
-      expected: isSleep ? ForbiddenAPI.replacementForSleep(in: step) : "no use of \(spelling)",
+      expected: isSleep ? step.alternatives.sleep : "no use of \(spelling)",
       actual: "\(spelling) on line \(line)")
   }
 }

@@ -71,24 +71,30 @@ extension RandomHistory {
     let section: String
     /// The learner's functions that are responsible for it, most likely first.
     private var functions: [String]
-    /// Its rule IDs, at most one per step. Any other step reports it as `N.k.history`.
-    ///
-    /// It declares them if a history lists it. Otherwise its statement is one of their details.
-    private var ids: [String]
-    private var isDetail: Bool = false
+    /// The rules that it's reported under, at most one per step. Any other step uses `N.k.history`.
+    package private(set) var rules: [Rule]
 
+    /// Creates a property that declares a rule for each of `ids`.
     package init(_ statement: String, section: String, ids: [String] = [], in functions: String...)
     {
-      (self.statement, self.section, self.ids, self.functions) = (
-        statement, section, ids, functions
-      )
+      self.init(
+        statement, section: section, under: ids.map { Rule($0, statement, section: section) })
+      self.functions = functions
     }
 
-    /// Marks a listed property's statement as a detail of a rule that's declared elsewhere.
-    package func asDetail() -> Self {
-      var copy: Self = self
-      copy.isDetail = true
-      return copy
+    /// Creates a property that says the same as a rule that a check shares, in one or more steps.
+    package init(_ rule: Rule, _ otherSteps: Rule..., in functions: String...) {
+      self.init(rule.statement, section: rule.section, under: [rule] + otherSteps)
+      self.functions = functions
+    }
+
+    /// Creates a property whose statement is a detail of rules that are declared elsewhere.
+    package init(_ statement: String, section: String, under rules: [Rule], in functions: String...)
+    {
+      self.statement = statement
+      self.section = section
+      self.rules = rules
+      self.functions = functions
     }
 
     /// Returns this property with `functions` as its most likely causes.
@@ -98,13 +104,13 @@ extension RandomHistory {
       return copy
     }
 
-    /// Returns this property with the rule IDs and likely causes of the one that an event tests.
+    /// Returns this property with the rules and likely causes of the one that an event tests.
     ///
     /// The event tells which code ran, but the statement has to be about the value that's wrong.
     package func during(_ event: Self?) -> Self {
       guard let event else { return self }
       var copy = suspecting(event.functions)
-      copy.ids = event.ids
+      copy.rules = event.rules
       return copy
     }
 
@@ -116,12 +122,18 @@ extension RandomHistory {
       return violation
     }
 
-    func id(at step: StepID) -> String? { ids.first { $0.hasPrefix("\(step).") } }
-
-    func rule(at step: StepID) -> Rule {
-      let rule = Rule(id(at: step) ?? "\(step).history", statement, section: section)
-      return isDetail ? rule.asDetail() : rule
+    /// Returns the rule that a violation cites in a step. A scripted check can share it.
+    package func rule(at step: StepID) -> Rule {
+      (rules.first { $0.step == step } ?? .history(step)).detailed(by: statement, section: section)
     }
+  }
+}
+
+extension Rule {
+  fileprivate static func history(_ step: StepID) -> Rule {
+    Rule(
+      "\(step).history", "The rules so far hold in any sequence of events.",
+      section: "random histories")
   }
 }
 
@@ -143,10 +155,8 @@ extension Check {
     properties: [RandomHistory.Property] = [],
     _ body: @escaping @Sendable (RandomHistory) async throws -> Void
   ) -> Check {
-    let rule = Rule(
-      "\(step).history", "The rules so far hold in any sequence of events.",
-      section: "random histories"
-    ).detailed(by: detail)
+    let rule: Rule = .history(step).detailed(by: detail)
+    let listed: [RandomHistory.Property] = properties.filter { $0.rules.map(\.step).contains(step) }
     let context = CheckContext(rule: rule, call: call)
     @Sendable func history(_ seed: Int) -> HistoryRun {
       var rng = SeededGenerator(seed: UInt64(seed))
@@ -176,8 +186,7 @@ extension Check {
         }
       }
       return nil
-    }.asEngine(
-      alsoChecking: properties.filter { $0.id(at: step) != nil }.map { $0.rule(at: step) })
+    }.asEngine(alsoChecking: listed.map { $0.rule(at: step) })
   }
 }
 

@@ -1,6 +1,7 @@
 /// A requirement that a step's code must meet.
 ///
-/// Each ID is declared with one statement, which `rules` prints and every failure quotes.
+/// Each ID is declared once, with the statement that `rules` prints and every failure quotes.
+/// Checks that share a rule share that constant, and can each add a detail to it.
 public struct Rule: Hashable, Codable, Sendable {
   /// The step number and a name, such as "1.3.order". Mutants refer to rules by this ID.
   public let id: String
@@ -10,12 +11,6 @@ public struct Rule: Hashable, Codable, Sendable {
   public internal(set) var section: String
   /// What one check requires in particular, which is shown below the statement.
   public private(set) var detail: String?
-  /// Whether another check declares this ID, which makes the statement one of that rule's details.
-  package private(set) var isDetail: Bool = false
-
-  private enum CodingKeys: String, CodingKey {
-    case id, statement, section, detail
-  }
 
   public init(_ id: String, _ statement: String, section: String) {
     self.id = id
@@ -37,17 +32,14 @@ public struct Rule: Hashable, Codable, Sendable {
   /// The IDs that any step can report.
   package static var generalIDs: [String] { general.map(\.id) + ["grader.crashed"] }
 
+  /// Returns the rule with a detail, unless that only repeats the statement.
+  ///
   /// - Parameter section: The detail's source, which is shown if it isn't the rule's.
   package func detailed(by detail: String, section: String? = nil) -> Rule {
+    guard detail != statement else { return self }
     var rule: Rule = self
     rule.detail = detail
     if let section, section != self.section { rule.detail = "\(detail) (\(section))" }
-    return rule
-  }
-
-  func asDetail() -> Rule {
-    var rule: Rule = self
-    rule.isDetail = true
     return rule
   }
 

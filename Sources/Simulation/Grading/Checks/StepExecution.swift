@@ -2,7 +2,7 @@ internal import Contracts
 internal import Foundation
 internal import Platform
 internal import Simulator
-public import Tracing
+package import Tracing
 
 /// The part of grading that runs in the child process.
 extension [Check] {
@@ -10,13 +10,8 @@ extension [Check] {
   ///
   /// - Parameters:
   ///   - steps: All steps, used to correct an outdated title in a learner's `todo`.
+  ///   - code: The code that's being graded, which a page's command should run too.
   ///   - writePage: Writes the HTML page of a failed run, and returns its path.
-  public func runAndExit(reportPath: String, steps: [Step], writePage: (Trace) -> String?) -> Never
-  {
-    runAndExit(reportPath: reportPath, steps: steps, code: .own, writePage: writePage)
-  }
-
-  /// - Parameter code: The code that's being graded, which a page's command should run too.
   package func runAndExit(
     reportPath: String, steps: [Step], code: CodeSelection, writePage: (Trace) -> String?
   ) -> Never {
@@ -46,7 +41,8 @@ extension [Check] {
       if check.laterStep != nil, let lastNeeded { report(.needs(step: lastNeeded.description)) }
       report(.checking(check.rule, call: check.call))
       let record = PollingRecord()
-      if let line = record.keep(during: { outcome(of: check, report, page) }) {
+      let step: Step? = steps.first { $0.id == check.rule.step }
+      if let line = record.keep(during: { outcome(of: check, in: step, report, page) }) {
         report(line)
         exit(0)
       }
@@ -62,7 +58,8 @@ extension [Check] {
   ///
   /// A violation is also reported before shrinking, since the learner's code may crash in a rerun.
   private func outcome(
-    of check: Check, _ report: (ReportLine) -> Void, _ writePage: (RuleViolation) -> String?
+    of check: Check, in step: Step?, _ report: (ReportLine) -> Void,
+    _ writePage: (RuleViolation) -> String?
   ) -> ReportLine? {
     do {
       if let coverage = try check.run() { report(.coverage(coverage)) }
@@ -87,7 +84,7 @@ extension [Check] {
     } catch let error as SimulationError {
       return .deadlocked(RuleViolation(interruptedRule: check.rule, error.description))
     } catch let leak as SimulationLeak {
-      return .failed(.leak(leak, in: check))
+      return .failed(.leak(leak, in: check, alternatives: step?.alternatives ?? Alternatives()))
     } catch {
       return .failed(
         check.rule.violation(
@@ -111,16 +108,14 @@ extension RuleViolation {
       actual: "still polling after \(ResultFormatter.describe(time)) of virtual time")
   }
 
-  fileprivate static func leak(_ leak: SimulationLeak, in check: Check) -> RuleViolation {
+  fileprivate static func leak(_ leak: SimulationLeak, in check: Check, alternatives: Alternatives)
+    -> RuleViolation
+  {
     let isSleep: Bool = leak == .realSleep
-    var rule: Rule = isSleep ? ForbiddenAPI.timeRule : ForbiddenAPI.threadsRule
-    var expected: String = "all work runs in the simulator"
-    if let step = check.rule.step {
-      rule = ForbiddenAPI.rule(rule, step: step)
-      if isSleep { expected = ForbiddenAPI.replacementForSleep(in: step) }
-    }
-    return rule.violation(
-      "\(check.call): \(leak.description)", expected: expected,
+    let rule: Rule = isSleep ? ForbiddenAPI.timeRule : ForbiddenAPI.threadsRule
+    return alternatives.detailing(rule).violation(
+      "\(check.call): \(leak.description)",
+      expected: isSleep ? alternatives.sleep : "all work runs in the simulator",
       actual: isSleep ? "a sleep on the real clock" : "work on another thread")
   }
 }

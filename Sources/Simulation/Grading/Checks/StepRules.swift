@@ -9,21 +9,9 @@ package struct StepRules: Sendable {
   /// The IDs, in the order in which they're first checked.
   package var ids: [String] { listed.map(\.id).unique }
 
-  /// Returns a rule as it's declared, with what `rule` says instead as its detail.
-  ///
-  /// An engine describes the value that's wrong, whichever rule it reports that under.
-  package func declaration(of rule: Rule) -> Rule {
-    guard let declared = listed.first(where: { $0.id == rule.id && !$0.isDetail }),
-      declared.statement != rule.statement
-    else { return rule }
-    return declared.detailed(by: rule.statement, section: rule.section)
-  }
-
   /// Returns each rule's ID and statement, followed by its checks' details.
   package func lines(style: TextStyle) -> [String] {
-    ids.flatMap { id in
-      Self.lines(for: listed.filter { $0.id == id }.map(declaration), style: style)
-    }
+    ids.flatMap { id in Self.lines(for: listed.filter { $0.id == id }, style: style) }
   }
 
   /// - Parameter forms: One rule, once for each of its details.

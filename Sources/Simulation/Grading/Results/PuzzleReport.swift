@@ -1,14 +1,14 @@
 /// What a learner's moves did in each of a step's puzzles.
 package struct PuzzleReport: Hashable, Codable, Sendable {
   package struct Puzzle: Hashable, Codable, Sendable {
-    let ruleID: String
+    package let ruleID: String
     /// The call that returns the moves.
-    let call: String
+    package let call: String
     /// A sentence about the rule that the servers lack.
-    let flaw: String
+    package let flaw: String
     package let rows: [Row]
     /// A sentence about how far the moves got.
-    let progress: String
+    package let progress: String
     package let isSolved: Bool
     /// This means nothing unless the puzzle is solved.
     package var ownServers: OwnServers = .interrupted
@@ -27,12 +27,12 @@ package struct PuzzleReport: Hashable, Codable, Sendable {
 
   /// A move, and the servers' states after it.
   package struct Row: Hashable, Codable, Sendable {
-    let move: String
-    let servers: [Server]
+    package let move: String
+    package let servers: [Server]
     /// Why the move did less than it might have.
     package let remark: String?
     /// Whether any of the states differ from those before the move.
-    let hasEffect: Bool
+    package let hasEffect: Bool
 
     package init(move: String, servers: [Server], remark: String?, hasEffect: Bool) {
       self.move = move
@@ -43,10 +43,10 @@ package struct PuzzleReport: Hashable, Codable, Sendable {
   }
 
   package struct Server: Hashable, Codable, Sendable {
-    let role: String
-    let term: Int
-    let entryTerms: [Int]
-    let commitIndex: Int
+    package let role: String
+    package let term: Int
+    package let entryTerms: [Int]
+    package let commitIndex: Int
 
     package init(role: String, term: Int, entryTerms: [Int], commitIndex: Int) {
       self.role = role

@@ -62,7 +62,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   /// The task events that led to the failure.
   public var trace: [TaskEvent] = []
   /// The number of events before those in `trace`, or nil if it has them all.
-  var droppedEventCount: Int?
+  package internal(set) var droppedEventCount: Int?
   /// A sequence diagram of the last events in the run.
   public var diagram: SequenceDiagram?
   /// The HTML page that shows the run, relative to the workbook's root.

@@ -29,7 +29,7 @@ public struct StepResult: Hashable, Sendable {
   /// The line that the learner should look at.
   public private(set) var position: SourcePosition?
   /// Where the code crashed or hung, if the bug turned out to be in another function.
-  private(set) var crashSite: SourcePosition?
+  package private(set) var crashSite: SourcePosition?
   /// The functions that may have caused a failure. The first one contains `position`.
   package var location: FaultLocation?
   /// Nil if the step passes in full, or if nothing points away from its own code.

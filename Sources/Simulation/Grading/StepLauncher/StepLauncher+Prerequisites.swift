@@ -1,3 +1,4 @@
+internal import Platform
 internal import SwiftSource
 
 /// Tells a step that's wrong from one that can't be graded yet.
@@ -31,6 +32,19 @@ extension StepLauncher {
       steps.append(step)
     }
     return steps
+  }
+
+  /// Returns the earlier steps that have checks that can't run until `step` is written.
+  ///
+  /// The commands don't link the graders, so this asks the runner.
+  package func steps(waitingFor step: Step, in chapter: Chapter) async throws -> [Step] {
+    let request = RunnerRequest(.waiting, chapter, step: step)
+    let (lines, status) = try await program.process(
+      request.arguments, environment: Self.environment
+    ).output(timeout: timeout)
+    try Task.checkCancellation()
+    guard status == .exited(0) else { throw RunnerError(output: lines.joined(separator: "\n")) }
+    return chapter.steps.filter { lines.contains($0.number) }
   }
 
   /// Returns a step's result, which is `todo` if the state of another step explains its failure.

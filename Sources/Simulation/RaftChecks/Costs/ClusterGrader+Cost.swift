@@ -4,6 +4,13 @@ package import RaftTesting
 internal import Simulator
 
 extension ClusterGrader {
+  package static var costRule: Rule {
+    Rule(
+      "\(Scenario.properties.step).cost",
+      "Code that does several times as much work as the solution passes with a note.",
+      section: "chapter \(Scenario.chapter), The cluster")
+  }
+
   /// Returns the checks that give a note if the answer costs several times as much as the solution.
   ///
   /// - Parameters:
@@ -18,13 +25,9 @@ extension ClusterGrader {
     reference: CostSubject? = ReferenceServer.type.map { CostSubject(server: $0) }
   ) -> [Check] {
     let loads: [Load] = chapterLoads + [Load.followerDown]
-    let rule = Rule(
-      "\(Scenario.properties.step).cost",
-      "Code that does several times as much work as the solution passes with a note.",
-      section: "chapter \(Scenario.chapter), The cluster")
     let solutionCosts = SharedVariable<[Cost]?>(nil)
     // The solution has a check of its own, so that its crash or hang isn't taken for the answer's.
-    let measurement = Check(rule, call: ReferenceServer.call) {
+    let measurement = Check(costRule, call: ReferenceServer.call) {
       guard let reference else { return nil }
       // A side run has no number, so a cache hit doesn't renumber the runs of later checks.
       solutionCosts.value = try? RunLog.withSideRun {
@@ -34,7 +37,7 @@ extension ClusterGrader {
       }
       return nil
     }
-    let comparison = Check(rule, call: "The cluster (comparing costs)") {
+    let comparison = Check(costRule, call: "The cluster (comparing costs)") {
       let expected: [Cost] = solutionCosts.value ?? []
       var actual: [Cost]
       do {

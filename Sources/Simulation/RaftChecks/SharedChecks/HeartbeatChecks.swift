@@ -132,7 +132,7 @@ package struct HeartbeatChecks<State: ServerContract> {
   }
 
   private var ownTermCheck: Check {
-    makeCheck("own-term", Rule.sendsAsLeaderStatement, section: "§5.1, §5.2") { check in
+    Check(.sendsAsLeader(step: step), call: "heartbeatIntervalElapsed()") { check in
       let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
       try check.exploreSchedules(exhaustiveClusterSize: 3, sampledClusterSize: 5) {
         simulation, servers in

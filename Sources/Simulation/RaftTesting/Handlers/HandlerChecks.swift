@@ -52,7 +52,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
     return (step...Chapter.lastStep).flatMap { requiredStep -> [Check] in
       let chapter: Int = builder.runner.specification.chapter
       func check(_ rule: Rule, _ body: @escaping @Sendable (CheckContext) throws -> Void) -> Check {
-        Check(rule.id, rule.statement, section: rule.section, call: call, body)
+        Check(rule, call: call, body)
           .needing(requiredStep > step ? StepID("\(chapter).\(requiredStep)") : nil)
       }
       let checks = (requiredStep == step ? rules : rules.reversed()).unique.map { rule in

@@ -21,8 +21,12 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
   private var suspects: [String] = []
 
   package init(_ id: String, _ section: String, _ statement: String) {
-    rule = Rule(id, statement, section: section)
-    step = id.split(separator: ".").dropFirst().first.flatMap { Int($0) } ?? 0
+    self.init(Rule(id, statement, section: section))
+  }
+
+  package init(_ rule: Rule) {
+    self.rule = rule
+    step = rule.step?.position ?? 0
   }
 
   /// Returns an exception, which permits a behavior that a later rule would otherwise reject.
@@ -119,7 +123,10 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
       let statement = failure.statement ?? rule.statement
       // An enclosing rule replaces the ID, but keeps this more specific statement.
       failure.statement = statement
-      failure.rule = Rule(rule.id, statement, section: rule.section)
+      // An earlier chapter's rule isn't among this step's, so only the statement that matters is
+      // quoted.
+      failure.rule =
+        step == 0 ? Rule(rule.id, statement, section: rule.section) : rule.detailed(by: statement)
       failure.step = step
       failure.suspects += suspects
       return failure

@@ -16,6 +16,7 @@ public enum CurrentProcess {
   ///
   /// - Throws: `SystemError` if the program can't be started.
   public static func exec(_ program: URL, _ arguments: [String]) throws -> Never {
+    Keyboard.stop()
     let argv = ([program.path] + arguments).map { strdup($0) } + [nil]
     // Threads that run tasks block all signals, and the new program would inherit that mask.
     var emptyMask = sigset_t()

@@ -24,6 +24,21 @@ import Testing
     #expect(workbook.exists("crashed") && !workbook.exists("finished"))
   }
 
+  /// SwiftPM plans the build again whenever the environment changes.
+  @Test func `a build gets no variable that its caller didn't have`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let root: URL = workbook.context.root
+    try workbook.writeScript("env >>environment; echo $PWD", to: "swift")
+    let environment: [String: String] = ["PATH": "\(root.path):/usr/bin:/bin", "EDITOR": "vi"]
+    let builder = PackageBuilder(root: root, environment: environment, executable: nil)
+    _ = try await builder.build("Runner01", console: .silent).get()
+    let names: [String] = try workbook.read("environment").split(separator: "\n")
+      .map { String($0.prefix { $0 != "=" }) }
+    // The shell sets these itself.
+    #expect(Set(names).subtracting(["PWD", "OLDPWD", "SHLVL", "_"]) == Set(environment.keys))
+  }
+
   @Test(
     arguments: ["echo 'Failed frontend command:'; exit 1", "ulimit -c 0; kill -SEGV $$"],
     [0, 2, 9])

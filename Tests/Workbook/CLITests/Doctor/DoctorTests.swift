@@ -1,6 +1,7 @@
 import Curriculum
 import Foundation
 import Platform
+import Releases
 import Testing
 
 @testable import CLI

@@ -45,6 +45,25 @@ import Testing
     #expect(screen.contains("✗ 3.2") && !screen.contains("✗ 3.1"))
   }
 
+  @Test func `a step that passes so far isn't next, even with a todo that's never reached`()
+    async throws
+  {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try workbook.withProducts()
+    let chapter: Chapter = try #require(Curriculum.chapter(3))
+    try workbook.write(TestWorkbook.solution(of: chapter), to: chapter.statePath)
+    for step in ["3.7", "3.6", "3.5", "3.4"] { #expect(await workbook.run("reset \(step)") == 0) }
+    let start: String = "func receive(_ request: RequestVote) -> RequestVote.Reply {\n"
+    let code: String = try workbook.read(chapter.statePath)
+    try #require(code.contains(start))
+    try workbook.write(
+      code.replacing(start, with: start + "    if peers.count > 99 { todo(\"later\") }\n"),
+      to: chapter.statePath)
+    #expect(await workbook.run("check 3.3", in: context) == 0)
+    #expect(workbook.output.text.collapsingWhitespace.contains("next step is 3.4"))
+  }
+
   @Test func `earlier steps that still pass aren't listed, and no written step is next`()
     async throws
   {

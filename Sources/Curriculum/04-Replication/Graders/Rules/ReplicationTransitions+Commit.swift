@@ -17,7 +17,7 @@ extension ReplicationTransitions {
     .remainsLeader()
     .keepsProgress()
     .keeps(.log)
-    applyRules("4.7.leader-applies", "A leader applies the entries that it commits.")
+    leaderApplyRules()
   }
 
   /// Returns the commit rules for a handler that should call `advanceCommitIndex()`.
@@ -54,7 +54,7 @@ extension ReplicationTransitions {
         $0.after.commitIndex > $0.quorumIndex && $0.after.commitIndex <= $0.halfClusterIndex
       }
       .keeps(.commitIndex)
-    TransitionRule("4.6.current-term-only", "§5.4.2, Figure 8", CommitRule.statement)
+    TransitionRule(.currentTermOnly)
       .when { !$0.canCommit && $0.quorumIndex > $0.before.commitIndex }
       .whenOutcome { $0.after.commitIndex <= $0.quorumIndex }
       .keeps(.commitIndex)
@@ -86,7 +86,7 @@ extension ReplicationTransitions {
 
   @ListBuilder<TransitionRule<Call>>
   private static func exactCommitIndex<Call>() -> [TransitionRule<Call>] {
-    TransitionRule("4.6.majority", quorumRule.rule.section, quorumRule.rule.statement)
+    TransitionRule(quorumRule.rule)
       .when { $0.after.role == .leader }
       .then(.commitIndex, is: \.expectedCommitIndex)
   }
@@ -95,6 +95,10 @@ extension ReplicationTransitions {
     "4.6.majority", "§5.3", "An entry is committed once more than half of all servers have it.")
 
   // MARK: - 4.7 Applying entries
+
+  static func leaderApplyRules<Call>() -> [TransitionRule<Call>] {
+    applyRules("4.7.leader-applies", "A leader applies the entries that it commits.")
+  }
 
   @ListBuilder<TransitionRule<Call>>
   static func applyRules<Call>(

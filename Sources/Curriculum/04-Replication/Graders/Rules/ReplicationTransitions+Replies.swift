@@ -11,7 +11,7 @@ extension ReplicationTransitions {
     commitRules(
       "4.6.after-a-reply",
       "A reply can complete a quorum, so its handler calls advanceCommitIndex.")
-    applyRules("4.7.leader-applies", "A leader applies the entries that it commits.")
+    leaderApplyRules()
   }
 
   private static let outdatedReplies: [TransitionRule<AppendReplyCall>] = transitionRules {
@@ -81,11 +81,9 @@ extension ReplicationTransitions {
     given({ !$0.call.reply.success }) {
       TransitionRule("4.5.failure-is-no-match", "§5.3", "A rejection doesn't change matchIndex.")
         .keeps(.peerMatchIndex)
-      TransitionRule(
-        "4.5.floor", "§5.3", "nextIndex never drops below 1, the index of the first entry."
-      )
-      .whenOutcome { $0.newNextIndex < 1 }
-      .then(.peerNextIndex) { 1...$0.maxNextIndexAfterRejection }
+      TransitionRule(.nextIndexFloor)
+        .whenOutcome { $0.newNextIndex < 1 }
+        .then(.peerNextIndex) { 1...$0.maxNextIndexAfterRejection }
       TransitionRule(
         "4.5.failure-lowers-next", "§5.3",
         "A failed consistency check lowers nextIndex, so the next request starts earlier."
@@ -147,4 +145,9 @@ extension Transition<AppendReplyCall> {
     let mustBacktrack = probedIndex > oldMatchIndex && probedIndex.next == oldNext && oldNext > 1
     return max(1, mustBacktrack ? oldNext.previous : max(oldNext, probedIndex))
   }
+}
+
+extension Rule {
+  static let nextIndexFloor = Rule(
+    "4.5.floor", "nextIndex never drops below 1, the index of the first entry.", section: "§5.3")
 }

@@ -101,18 +101,15 @@ package enum ReplicationTransitions {
       rejectionAdoptsTerm
         .when { $0.call.term > $0.before.currentTerm }
         .then(.currentTerm, is: \.call.term)
-      TransitionRule(
-        "4.1.rejection-keeps-state", "§5.2",
-        "A server that rejects an out-of-date candidate doesn't record a vote or restart its timer."
-      )
-      .when { $0.call.term >= $0.before.currentTerm }
-      .then(.voteGranted, is: false)
-      .then(where: { $0.call.term > $0.before.currentTerm }) {
-        $0.then(.votedFor, is: nil).keeps(.log).keepsElectionTimerRunning()
-      }
-      .then(where: { $0.call.term == $0.before.currentTerm }) {
-        $0.keepsState().leavesElectionTimerUnchanged()
-      }
+      TransitionRule(.rejectionKeepsState)
+        .when { $0.call.term >= $0.before.currentTerm }
+        .then(.voteGranted, is: false)
+        .then(where: { $0.call.term > $0.before.currentTerm }) {
+          $0.then(.votedFor, is: nil).keeps(.log).keepsElectionTimerRunning()
+        }
+        .then(where: { $0.call.term == $0.before.currentTerm }) {
+          $0.keepsState().leavesElectionTimerUnchanged()
+        }
     }
   }
 
@@ -179,4 +176,11 @@ extension Transition<RequestVote> {
       && output.term == before.currentTerm && keepsState && keepsElectionTimerRunning
       && leavesHeartbeatTimerUnchanged
   }
+}
+
+extension Rule {
+  static let rejectionKeepsState = Rule(
+    "4.1.rejection-keeps-state",
+    "A server that rejects an out-of-date candidate doesn't record a vote or restart its timer.",
+    section: "§5.2")
 }

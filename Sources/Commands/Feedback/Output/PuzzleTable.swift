@@ -1,3 +1,4 @@
+internal import Grading
 internal import Platform
 
 /// Draws a puzzle's moves, one to a row, with a column for each server.

@@ -1,3 +1,4 @@
+package import Grading
 internal import Platform
 
 /// Shows a step's puzzles: one of them move by move, and a line for each of the others.

@@ -1,3 +1,4 @@
+package import Grading
 internal import Platform
 internal import Simulator
 
