@@ -337,7 +337,8 @@ extension TestWorkbook {
     for path in try #require(Curriculum.chapter(number)).solutionPaths {
       let text = try String(
         contentsOf: TestWorkbook.repositoryRoot.appending(path: path), encoding: .utf8)
-      let chunks = SourceChunk.split(SourceFile(text))
+      let file = SourceFile(text)
+      let chunks = SourceChunk.split(base: file, learner: file, upstream: file).learner
       #expect(chunks.flatMap { $0.comments + $0.code } == SourceFile(text).lines)
       #expect(chunks.flatMap(\.comments).allSatisfy { $0.isEmpty || $0.trimmed.hasPrefix("//") })
     }
