@@ -121,7 +121,7 @@ extension FolderIdentity {
     }
   }
 
-  private static func hasLostData(_ folder: URL) -> Bool {
+  static func hasLostData(_ folder: URL) -> Bool {
     if exists(dataMarkerName, in: folder) { return !hasData(folder) }
     return exists(runMarkerName(of: folder), in: folder.deletingLastPathComponent())
       && dataFiles(in: folder).isEmpty

@@ -16,7 +16,7 @@ extension Subcommand {
       .chapter(
         among: Curriculum.chapters(with: .cluster),
         note: " Chapter 3 supports only leader election."),
-      .init("--keep", "Continue with the last run's data, instead of setting it aside."),
+      .init("--keep", "Continue the last run that stored something."),
       .init(
         "--written-by <release>",
         "The release that wrote the kept logs, if the servers ask: 0.2 or 0.3, or its commit."),

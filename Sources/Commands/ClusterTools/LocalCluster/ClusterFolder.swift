@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// The folder that holds a local cluster's data and output, locked for one run.
 final class ClusterFolder: Sendable {
-  /// The number of earlier runs to keep.
+  /// The number of earlier runs to keep that stored something, and also the number that didn't.
   static let maxEarlierRuns: Int = 5
 
   private struct State {
@@ -14,9 +14,15 @@ final class ClusterFolder: Sendable {
     var lock: FileLock?
     /// Where the last run has been moved to, until this one launches its servers.
     var earlierRun: URL?
+    /// Where the run that's being continued has been moved from, for just as long.
+    var restoredRun: URL?
+    /// Whether the servers have been launched.
+    var isCommitted: Bool = false
   }
 
   private static let lockName: String = "lock"
+  /// A file with the run's chapter and number of servers.
+  private static let settingsName: String = "servers"
   /// An empty file which shows that a test run has passed, so that its data is of no use later.
   private static let passMarkerName: String = "passed"
   private let plan: LocalCluster.Plan
@@ -41,23 +47,51 @@ final class ClusterFolder: Sendable {
   }
 
   private func prepare(keepingData: Bool) throws {
-    let marker: URL = plan.folder.appending(path: "servers")
-    let text: String = "chapter \(plan.chapter.number), \(plan.serverCount) servers\n"
-    let previousText: String? = try? String(contentsOf: marker, encoding: .utf8)
-    if keepingData, let previousText, previousText != text {
-      throw WorkbookError(
-        "\(plan.folder.path) holds the logs for \(previousText.dropLast()). Reusing them in a "
-          + "different cluster could elect two leaders (§6). Use those settings, or omit --keep to "
-          + "set the logs aside and start from scratch.")
-    }
     if keepingData {
+      if plan.keepsEarlierRuns { try restoreLastRunWithWrites() }
+      if let other = otherSettings(in: plan.folder) { throw mismatch(other, in: plan.folder) }
       try markLostFolders()
-    } else if plan.keepsEarlierRuns, !plan.exists(Self.passMarkerName) {
+    } else if plan.keepsEarlierRuns, !isPassedTest {
       try setLastRunAside()
     } else {
       try removeContents()
     }
-    if !keepingData || previousText == nil { try Data(text.utf8).write(to: marker) }
+    if !plan.exists(Self.settingsName) {
+      try Data(settings.utf8).write(to: plan.folder.appending(path: Self.settingsName))
+    }
+  }
+
+  private var settings: String { "chapter \(plan.chapter.number), \(plan.serverCount) servers\n" }
+
+  /// Returns the chapter and size of a run, if they differ from this one's.
+  private func otherSettings(in run: URL) -> String? {
+    let file: URL = run.appending(path: Self.settingsName)
+    guard let text = try? String(contentsOf: file, encoding: .utf8), text != settings else {
+      return nil
+    }
+    return String(text.dropLast())
+  }
+
+  private func mismatch(_ otherSettings: String, in run: URL) -> WorkbookError {
+    WorkbookError(
+      "\(run.path) holds the logs for \(otherSettings). Reusing them in a different cluster could "
+        + "elect two leaders (§6). Use those settings, or omit --keep to set the logs aside and "
+        + "start from scratch.")
+  }
+
+  /// Whether this is a test run, and the folder holds one that passed and hasn't been used since.
+  private var isPassedTest: Bool {
+    func modificationDate(of file: URL) -> Date? {
+      try? file.resourceValues(forKeys: [.contentModificationDateKey]).contentModificationDate
+    }
+    guard !plan.survivesExits,
+      let passDate = modificationDate(of: plan.folder.appending(path: Self.passMarkerName)),
+      let paths = try? FileManager.default.subpathsOfDirectory(atPath: plan.folder.path)
+    else { return false }
+    // Release 3.0 left the marker in place when it continued a run.
+    return paths.filter { $0.hasPrefix("S") }.allSatisfy {
+      modificationDate(of: plan.folder.appending(path: $0)) ?? .distantFuture <= passDate
+    }
   }
 
   /// Keeps a server down if it lost its folder before the folders had identities, so that no peer
@@ -70,43 +104,61 @@ final class ClusterFolder: Sendable {
     for folder in folders { try FolderIdentity.markAsLostIfEmpty(folder) }
   }
 
-  /// Records that the servers are about to run, and deletes the runs that are no longer kept.
+  /// Records that the servers are about to run.
   ///
-  /// - Returns: A sentence that says where the last run is, if it was set aside.
+  /// - Returns: A notice that says which runs have moved, if any have.
   func commit() -> String? {
-    guard let earlierRun = state.withLock({ $0.earlierRun.take() }) else { return nil }
-    // The copies of the learner's program are large, and the next run makes its own.
-    for name in (try? contents(of: earlierRun)) ?? [] where name.hasPrefix(".submission-") {
-      try? FileManager.default.removeItem(at: earlierRun.appending(path: name))
+    let before: (isCommitted: Bool, earlierRun: URL?, restoredRun: URL?) = state.withLock {
+      (exchange(&$0.isCommitted, with: true), $0.earlierRun.take(), $0.restoredRun.take())
     }
-    for number in earlierRunNumbers.dropLast(Self.maxEarlierRuns) {
-      try? FileManager.default.removeItem(at: earlierRunFolder(number))
+    guard !before.isCommitted else { return nil }
+    // A run that's continued may get writes that are worth keeping.
+    try? FileManager.default.removeItem(at: plan.folder.appending(path: Self.passMarkerName))
+    var sentences: [String] = []
+    if let run = before.earlierRun {
+      // The copies of the learner's program are large, and the next run makes its own.
+      for name in (try? contents(of: run)) ?? [] where name.hasPrefix(".submission-") {
+        try? FileManager.default.removeItem(at: run.appending(path: name))
+      }
+      sentences.append(notice(forLastRunIn: run))
     }
-    let notice: String =
-      "The last run's data and output are in .workbook/\(earlierRun.lastPathComponent)."
+    if let run = before.restoredRun {
+      try? FileManager.default.removeItem(at: run)
+      sentences.append("Continuing the run that was in .workbook/\(run.lastPathComponent).")
+    }
+    return sentences.isEmpty ? nil : sentences.joined(separator: " ")
+  }
+
+  private func notice(forLastRunIn run: URL) -> String {
+    let path: String = ".workbook/\(run.lastPathComponent)"
+    let notice: String = "The last run's data and output are in \(path)."
     // Only an interactive cluster can continue from stored data.
     guard plan.survivesExits else { return notice }
+    guard mayHoldWrites(run) else {
+      return "The last run stored nothing, and its output is in \(path)/output."
+    }
     return "\(notice) To go back, quit, swap that folder with "
       + ".workbook/\(plan.folder.lastPathComponent), and pass --keep."
   }
 
-  /// Lets the next run delete this one. If that can't be recorded, it's set aside instead.
+  /// Lets the next test run delete this one. If that can't be recorded, it's set aside instead.
   func markAsPassed() {
     try? Data().write(to: plan.folder.appending(path: Self.passMarkerName))
   }
 
-  /// Unlocks the folder. If no server was launched, this first puts the last run back.
+  /// Deletes the runs that are no longer kept, and unlocks the folder. If no server was launched,
+  /// this puts every run back where it was instead.
   func release() {
-    let (lock, earlierRun): (FileLock?, URL?) = state.withLock {
-      ($0.lock.take(), $0.earlierRun.take())
-    }
-    defer { withExtendedLifetime(lock) {} }
-    guard let earlierRun else { return }
+    let last: State = state.withLock { exchange(&$0, with: State()) }
+    defer { withExtendedLifetime(last.lock) {} }
+    if last.isCommitted, plan.keepsEarlierRuns { deleteOldRuns() }
     // If this fails, what hasn't been moved back is still in the other folder.
     try? {
+      if let run = last.restoredRun { try moveContents(of: plan.folder, to: run) }
+      guard let run = last.earlierRun else { return }
       try removeContents()
-      try moveContents(of: earlierRun, to: plan.folder)
-      try FileManager.default.removeItem(at: earlierRun)
+      try moveContents(of: run, to: plan.folder)
+      try FileManager.default.removeItem(at: run)
     }()
   }
 }
@@ -125,6 +177,45 @@ extension ClusterFolder {
     let prefix: String = "\(plan.folder.lastPathComponent)-run-"
     return names.filter { $0.hasPrefix(prefix) }.compactMap { Int32($0.dropFirst(prefix.count)) }
       .map(Int.init).sorted()
+  }
+
+  /// Returns false only if a run provably stored nothing that a client wrote.
+  private func mayHoldWrites(_ run: URL) -> Bool {
+    guard let names = try? contents(of: run) else { return true }
+    let dispensableNames: Set<String> = [Self.settingsName, "output", "traces"]
+    return names.contains { name in
+      if name.hasPrefix(".") || dispensableNames.contains(name) { return false }
+      let isServer: Bool = name.hasPrefix("S") && Int(name.dropFirst()) != nil
+      return !isServer || FolderIdentity.mayHoldWrites(run.appending(path: name))
+    }
+  }
+
+  /// Brings back the newest run with these settings that stored something, unless the last one did.
+  private func restoreLastRunWithWrites() throws {
+    guard !mayHoldWrites(plan.folder) else { return }
+    let runs: [URL] = earlierRunNumbers.map(earlierRunFolder).filter(mayHoldWrites)
+    guard let run = runs.last(where: { otherSettings(in: $0) == nil }) else {
+      // If the last run can't be continued either, the settings worth naming are those with data.
+      guard otherSettings(in: plan.folder) != nil, let newest = runs.last,
+        let other = otherSettings(in: newest)
+      else { return }
+      throw mismatch(other, in: newest)
+    }
+    try setLastRunAside()
+    state.withLock { $0.restoredRun = run }
+    try moveContents(of: run, to: plan.folder)
+  }
+
+  /// Deletes the oldest runs. One that stored something makes way only for another that did, which
+  /// is why this has to wait until the servers have stopped.
+  private func deleteOldRuns() {
+    let runs: [Bool: [URL]] = Dictionary(
+      grouping: earlierRunNumbers.map(earlierRunFolder), by: mayHoldWrites)
+    var oldRuns: [URL] = Array(runs[false, default: []].dropLast(Self.maxEarlierRuns))
+    if mayHoldWrites(plan.folder) {
+      oldRuns += runs[true, default: []].dropLast(Self.maxEarlierRuns)
+    }
+    for run in oldRuns { try? FileManager.default.removeItem(at: run) }
   }
 
   private func setLastRunAside() throws {
