@@ -65,10 +65,11 @@ import Testing
   }
 
   private static let hasPython = ConditionTrait.enabled(
-    "Python's redis package isn't installed. Run pip install redis."
+    "Python's redis package is missing, or older than version 6. Run pip install --upgrade redis."
   ) {
     guard find("python3") != nil else { return false }
-    return try await run("python3", ["-c", "import redis.cluster"]).0 == .exited(0)
+    let check: String = "import redis; assert redis.VERSION >= (6,)"
+    return try await run("python3", ["-c", check]).0 == .exited(0)
   }
 
   /// The setup code for both Python programs: a cluster client and a retry helper.
@@ -150,6 +151,66 @@ import Testing
     let (status, lines) = try await client
     #expect(status == .exited(0))
     #expect(lines == ["in progress", "done"])
+    for node in nodes { try await node.kill() }
+  }
+
+  /// Claims new keys until well after the server at `PORT` has died, so every answer should be
+  /// `True`. With this many threads, some commands are replicated but unanswered when it dies.
+  private static let claimProgram: String = """
+    import itertools, socket, threading, time
+
+    answers = {}
+    numbers = itertools.count()
+    is_done = threading.Event()
+
+    def claim_keys():
+        while not is_done.is_set():
+            key = f"key{next(numbers)}"
+            try:
+                answers[key] = store.set(key, "mine", nx=True)
+            except Exception:
+                time.sleep(0.05)
+
+    def wait_for_answers(count):
+        goal = len(answers) + count
+        while len(answers) < goal: time.sleep(0.01)
+
+    threads = [threading.Thread(target=claim_keys, daemon=True) for _ in range(16)]
+    for thread in threads: thread.start()
+    wait_for_answers(50)
+    with socket.create_connection(("127.0.0.1", PORT)) as leader:
+        print("in progress", flush=True)
+        try:
+            leader.recv(1)
+        except ConnectionError:
+            pass
+    wait_for_answers(50)
+    is_done.set()
+    for thread in threads: thread.join()
+    print("wrong answers:", sum(answer is not True for answer in answers.values()), flush=True)
+    """
+
+  @Test(hasPython)
+  func `the documented redis-py setup gives no wrong answer when the leader is killed`()
+    async throws
+  {
+    let page: String = try String(
+      contentsOf: URL.repositoryRoot.appending(path: "Chapters/Clusters.md"), encoding: .utf8)
+    let setup: Substring = try #require(page.firstMatch(of: #/(?s)```python\n(.*?)```/#)).1
+    let cluster: TestCluster = try TestCluster.replication(3)
+    let nodes: [NodeProcess] = cluster.ids.map { NodeProcess(cluster.arguments(for: $0)) }
+    for node in nodes { try await node.waitUntilReady() }
+    let leader: ServerID = try await cluster.leader()
+    let program: String = "PORT = \(cluster.address(leader).port)\n\(setup)\(Self.claimProgram)"
+    let hasPrinted: Locked<Bool> = Locked(false)
+    async let client: (ProcessExit, [String]) = Self.run("python3", ["-c", program]) { _ in
+      hasPrinted.withLock { $0 = true }
+    }
+    try await waitUntil { hasPrinted.value }
+    try await nodes[leader.number - 1].kill()
+    let (status, lines): (ProcessExit, [String]) = try await client
+    #expect(status == .exited(0))
+    #expect(lines == ["in progress", "wrong answers: 0"])
     for node in nodes { try await node.kill() }
   }
 }
