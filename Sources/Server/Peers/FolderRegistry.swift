@@ -66,7 +66,7 @@ final class FolderRegistry: @unchecked Sendable {
     if let server = folderIDs.conflict(with: theirs) {
       if isDisputed(by: theirs) { handleDispute(by: peer) }
       return "\(identity.server) and \(peer) know \(server) by different data folders, so a folder "
-        + "has been lost, or comes from another cluster. Give each server its own folder back."
+        + "has been lost, or comes from another cluster. \(advice(for: peer, knowing: theirs))"
     }
     disputingPeers.remove(peer)
     acceptingServers.insert(peer)
@@ -80,6 +80,21 @@ final class FolderRegistry: @unchecked Sendable {
     identity = updated
     onChange?()
     return nil
+  }
+
+  /// Says how to resolve a conflict with a peer's table.
+  ///
+  /// A spare that met an emptied server first has recorded the wrong folder for it, and no other
+  /// server's folder can fix that. Only the spare itself gives this advice, because a peer with an
+  /// outdated configuration could take a member for a spare.
+  private func advice(for peer: ServerID, knowing theirs: FolderIDs) -> String {
+    let own: ServerID = identity.server
+    guard !members.contains(own), !identity.initialConfiguration.contains(own),
+      theirs.ids[own] == nil, !folderIDs.conflicts(with: theirs, about: peer)
+    else { return "Give each server its own folder back." }
+    return "If \(own) has never been a member and can't be added, stop it and the server that "
+      + "lost its folder, empty \(own)'s volume, and start \(own) again. If other spares say this "
+      + "too, empty theirs at the same time."
   }
 
   /// Stops the server, because its folder has taken the place of the one that had its data.

@@ -103,6 +103,80 @@ import Testing
     #expect(failures(in: cluster) == [])
   }
 
+  @Test func `a restored server keeps its data if all the others have started over`() async throws {
+    let cluster: TestCluster = try await makeCluster()
+    let first: URL = try folder(1, in: cluster)
+    let backup: URL = first.appendingPathExtension("aside")
+    try await waitUntil { try await cluster.status(1)["lastIndex"] as? Int ?? 0 > 0 }
+    try await waitUntil { try FolderIdentity.read(from: first)?.folderIDs.ids.count == 3 }
+    try await waitUntil { FolderIdentity.mayHoldWrites(first) }
+    for id in cluster.ids { cluster.stop(id) }
+    try manager.copyItem(at: first, to: backup)
+    for id in cluster.ids { try manager.removeItem(at: folder(id, in: cluster)) }
+    for id in cluster.ids { try await cluster.restart(id) }
+    for id in [2, 3] as [ServerID] {
+      let other: URL = try folder(id, in: cluster)
+      try await waitUntil { try FolderIdentity.read(from: other)?.folderIDs.ids.count == 3 }
+    }
+    cluster.stop(1)
+    try manager.removeItem(at: first)
+    try manager.copyItem(at: backup, to: first)
+    try await cluster.restart(1)
+    try await waitForMessage("know S1 by different data folders", in: cluster)
+    cluster.stop(1)
+    let log: Data = try Data(contentsOf: first.appending(path: "log"))
+    #expect(log.range(of: Data("put color green".utf8)) != nil)
+  }
+
+  @Test func `a spare that met an emptied server can be added once it's been emptied too`()
+    async throws
+  {
+    let cluster = try TestCluster.replication(4, hasSeparateDisks: true)
+    var nodes: [ServerID: NodeProcess] = [:]
+    func start(_ ids: ServerID...) async throws {
+      for id in ids {
+        let node: NodeProcess = NodeProcess(
+          cluster.arguments(for: id, chapter: 10) + ["--initial-configuration", "1,2,3"])
+        nodes[id] = node
+        try await node.waitUntilReady()
+      }
+    }
+    func wait(for id: ServerID, toHearOf other: ServerID) async throws {
+      let folder: URL = try folder(id, in: cluster)
+      try await eventually("\(id) to hear of \(other)") {
+        try FolderIdentity.read(from: folder)?.folderIDs.ids[other]
+      }
+    }
+    func configure(_ servers: String) async throws {
+      try await eventually("the configuration \(servers)") { () -> Bool? in
+        let client: RawClient = try await RawClient(cluster.address(cluster.leader(among: [1, 2])))
+        defer { client.close() }
+        client.send(RedisValue.command(words: "SERVERS \(servers)"))
+        return try await client.nextValue().errorText == nil ? true : nil
+      }
+    }
+    try await start(1, 2, 3)
+    try await cluster.put("color", "green", among: [1, 2, 3])
+    for id in [1, 2] as [ServerID] { try await wait(for: id, toHearOf: 3) }
+    for node in nodes.values { try await node.kill() }
+    try manager.removeItem(at: folder(3, in: cluster))
+    try await start(3, 4)
+    try await wait(for: 4, toHearOf: 3)
+    try await start(1, 2)
+    try await eventually("the advice") {
+      nodes[4]?.output.first { $0.contains("empty S4's volume, and start S4 again") }
+    }
+    #expect(nodes[3]?.output.contains { $0.contains("empty S3's") } == false)
+
+    for id in [3, 4] as [ServerID] { try await nodes[id]?.kill() }
+    try manager.removeItem(at: folder(4, in: cluster))
+    try await start(4)
+    try await configure("1 2")
+    try await configure("1 2 4")
+    #expect(try await cluster.get("color", among: [1, 2, 4]) == "green")
+    for node in nodes.values { try await node.kill() }
+  }
+
   @Test func `a server that has joined its cluster isn't stopped by another one`() async throws {
     let cluster: TestCluster = try await makeCluster()
     let other: TestCluster = try await makeCluster()
