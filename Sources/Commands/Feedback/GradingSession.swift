@@ -134,10 +134,10 @@ package struct GradingSession: Sendable {
 
   /// Runs only the checks that were waiting for `step`, and returns their steps if any fails.
   private func waitingStepsToRegrade(after step: Step) async throws -> [Step] {
-    let waiting: [Step] = try await launcher.steps(waitingFor: step, in: chapter)
     var narrowed: StepLauncher = launcher
-    narrowed.onlyUnlockedBy = step.id
+    narrowed.onlyUnlockedBy = launcher.lastStepWritten(from: step, in: chapter).id
     narrowed.writesPages = false
+    let waiting: [Step] = try await narrowed.steps(waitingFor: step, in: chapter)
     let results: [StepResult] = try await narrowed.grade(chapter, steps: waiting, target: target)
     return results.contains(where: \.isFailure) ? waiting : []
   }

@@ -149,9 +149,13 @@ extension RunnerMain {
   private static func stepsWaiting(for request: RunnerRequest, grader: any ChapterGrader.Type)
     -> [String]
   {
-    let steps: [Step] = Curriculum.chapter(request.chapter)?.steps ?? []
-    return steps.prefix { $0.id != request.step }.filter { earlier in
-      grader.checks(for: earlier.id, extraRuns: 0).contains { $0.laterStep == request.step }
+    guard let step = request.step,
+      let last = request.options[.unlockedBy].flatMap(StepID.init(prefixOf:))
+    else { fail(usage, code: 64) }
+    let earlier: [Step] = Curriculum.chapter(request.chapter)?.steps.filter { $0.id < step } ?? []
+    return earlier.filter { other in
+      grader.checks(for: other.id, extraRuns: 0).compactMap(\.laterStep)
+        .contains { step <= $0 && $0 <= last }
     }.map(\.number)
   }
 

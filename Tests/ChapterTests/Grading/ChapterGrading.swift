@@ -20,8 +20,7 @@ actor ChapterGrading {
   private var gradedAlone: [Step: Task<[StepResult], any Error>] = [:]
 
   init(_ chapter: Chapter, target: GradingTarget, context: CommandContext) throws {
-    // `swift test` has just linked the latest code into the runner.
-    let runner: URL = context.products.appendingPathComponent(chapter.runnerName)
+    let runner: URL = try LinkedRunner.upToDate(for: chapter, target: target, context: context)
     let submission: Submission = Submission(chapter: chapter, context: context)
     self.chapter = chapter
     session = try GradingSession(

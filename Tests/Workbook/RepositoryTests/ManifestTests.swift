@@ -53,6 +53,17 @@ import Testing
     }
   }
 
+  /// Xcode's test button may build only what the tests depend on.
+  @Test(arguments: ["com.apple.dt.Xcode", "com.apple.Terminal"])
+  func `the chapters' tests depend on their runners only in Xcode`(_ app: String) async throws {
+    let targets: [Manifest.Target] = try await manifest(setting: "__CFBundleIdentifier=\(app)")
+      .targets
+    let tests: Manifest.Target = try #require(targets.first { $0.name == "ChapterTests" })
+    let names: [String] = tests.dependencies.flatMap(\.values).joined().compactMap(\.self)
+    let runners: Set<String> = Set(Curriculum.chapters.map(\.runnerName))
+    #expect(runners.intersection(names) == (app.hasSuffix("Xcode") ? runners : []))
+  }
+
   @Test func `a chapter's grader modules are the ones that its runner links`() async throws {
     let targets: [Manifest.Target] = try await manifest(setting: "SOLUTION=0").targets
     for chapter in Curriculum.chapters {

@@ -94,19 +94,21 @@ extension ChapterScoreboard {
         upcoming = first
       } else if upcoming?.functions.isEmpty == false {
         return style.advice(
-          "Passed. The later steps are written too, but this run didn't grade them.",
+          "Passed. The later steps are written too, but this run graded only this one.",
           commands: [wholeChapter])
       }
     }
+    let hasEarlierSteps: Bool = chapter.steps.first != stepResults.last?.step
+    let scope: String = hasEarlierSteps ? " This run didn't grade the earlier steps." : ""
     guard let next = upcoming else {
       let rest = laterSteps.first.map {
         " The rest of the chapter is optional, starting with \($0.heading)."
       }
-      return style.advice("Passed." + (rest ?? ""), commands: [wholeChapter])
+      return style.advice("Passed." + (rest ?? "") + scope, commands: [wholeChapter])
     }
     let purpose = next.functions.isEmpty ? "it needs no new code" : "when its code is ready"
     return style.advice(
-      "Passed. The next step is \(next.heading).",
+      "Passed. The next step is \(next.heading)." + scope,
       commands: [Suggestion(grade(next.number), purpose), wholeChapter])
   }
 

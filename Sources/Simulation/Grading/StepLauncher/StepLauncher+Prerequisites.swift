@@ -34,11 +34,19 @@ extension StepLauncher {
     return steps
   }
 
-  /// Returns the earlier steps that have checks that can't run until `step` is written.
+  /// Returns the last step before the first unwritten one that follows `step`.
+  ///
+  /// If the steps were written out of order, `step` also unlocks the checks that need those.
+  package func lastStepWritten(from step: Step, in chapter: Chapter) -> Step {
+    let unwritten: [Step] = unwrittenSteps(of: chapter, target: .learner)
+    return chapter.steps.drop { $0.id <= step.id }.prefix { !unwritten.contains($0) }.last ?? step
+  }
+
+  /// Returns the earlier steps whose checks need `step`, and no step after `onlyUnlockedBy`.
   ///
   /// The commands don't link the graders, so this asks the runner.
   package func steps(waitingFor step: Step, in chapter: Chapter) async throws -> [Step] {
-    let request = RunnerRequest(.waiting, chapter, step: step)
+    let request = RunnerRequest(.waiting, chapter, step: step, [.unlockedBy: onlyUnlockedBy])
     let (lines, status) = try await program.process(
       request.arguments, environment: Self.environment
     ).output(timeout: timeout)

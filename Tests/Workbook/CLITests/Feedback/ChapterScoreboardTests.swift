@@ -164,11 +164,12 @@ import Testing
         chapter: tasks, result: .graded([result]), style: .plain, isSingleStep: true
       ).nextSteps.first
     }
-    #expect(advice(leaving: [2, 4]) == "Passed. The next step is \(tasks.steps[1].heading).")
-    #expect(advice(leaving: [7]) == "Passed. The next step is \(tasks.steps[6].heading).")
+    let scope: String = "This run didn't grade the earlier steps."
+    #expect(advice(leaving: [2, 4]) == "Passed. The next step is 1.2 Concurrent reads. \(scope)")
+    #expect(advice(leaving: [7]) == "Passed. The next step is 1.7 Async streams. \(scope)")
     #expect(
       advice(leaving: [])
-        == "Passed. The later steps are written too, but this run didn't grade them.")
+        == "Passed. The later steps are written too, but this run graded only this one.")
   }
 
   @Test func `a chapter isn't called done if an optional step finds a bug in a required one`()

@@ -45,6 +45,22 @@ import Testing
     #expect(screen.contains("✗ 3.2") && !screen.contains("✗ 3.1"))
   }
 
+  @Test func `a step that's written last also unlocks the checks that need later ones`()
+    async throws
+  {
+    // Only a server that can win an election, in step 3.5, shows this bug of step 3.3.
+    let start: String = "func receive(_ request: AppendEntries) -> AppendEntries.Reply {\n"
+    let bug: String = "if role == .leader { return .init(term: currentTerm, success: false) }\n"
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let chapter: Chapter = try #require(Curriculum.chapter(3))
+    let code: String = try TestWorkbook.solution(of: chapter)
+    try #require(code.contains(start))
+    try workbook.write(code.replacing(start, with: start + bug), to: chapter.statePath)
+    #expect(await workbook.run("check 3.4", in: try workbook.withProducts()) == 1)
+    #expect(workbook.output.text.contains("✗ 3.3"))
+  }
+
   @Test func `a step that passes so far isn't next, even with a todo that's never reached`()
     async throws
   {

@@ -55,7 +55,7 @@ import Testing
       chapter: chapters[1],
       result: .graded([StepResult(step: chapters[1].steps[2], status: .passed)]),
       style: .plain, isSingleStep: true)
-    #expect(passed.nextSteps[0] == "Passed. The next step is 2.7 A counter per peer.")
+    #expect(passed.nextSteps[0].hasPrefix("Passed. The next step is 2.7 A counter per peer."))
   }
 
   @Test func `hint picks a step on the current track`() async throws {

@@ -1,0 +1,65 @@
+import Foundation
+import Grading
+import Platform
+import Testing
+
+@testable import CommandSupport
+@testable import Feedback
+
+@Suite(.concurrent) struct LinkedRunnerTests {
+  private func refusal(_ workbook: TestWorkbook, target: GradingTarget = .learner) throws -> String?
+  {
+    do {
+      _ = try LinkedRunner.upToDate(
+        for: workbook.chapter(1), target: target, context: workbook.context)
+      return nil
+    } catch let error as WorkbookError {
+      return error.description
+    }
+  }
+
+  /// Writes a runner that's newer than every file so far, and older than any later one.
+  private func link(_ workbook: TestWorkbook) throws {
+    for path in workbook.list("") { try date(path, in: workbook, secondsAgo: 120) }
+    try workbook.write("", to: ".build/debug/Runner01")
+    try date(".build/debug/Runner01", in: workbook, secondsAgo: 60)
+  }
+
+  private func date(_ path: String, in workbook: TestWorkbook, secondsAgo: Double) throws {
+    try FileManager.default.setAttributes(
+      [.modificationDate: Date() - secondsAgo], ofItemAtPath: "\(workbook.url.path)/\(path)")
+  }
+
+  @Test func `a missing runner is refused`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(
+      try refusal(workbook)?.contains("hasn't been built. Run `CHAPTER=1 swift test`") == true)
+    #expect(try refusal(workbook, target: .solution)?.contains("`SOLUTION=1 CHAPTER=1 ") == true)
+  }
+
+  @Test(arguments: [
+    ("Chapters/01-Tasks/State.swift", true), ("Chapters/01-Tasks/Helpers/New.swift", true),
+    ("Sources/Curriculum/01-Tasks/Graders/Checks.swift", true),
+    ("Chapters/01-Tasks/README.md", false), ("Chapters/02-Counter/State.swift", false),
+  ])
+  func `a runner is refused once its own code has changed`(_ path: String, _ isStale: Bool) throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try link(workbook)
+    #expect(try refusal(workbook) == nil)
+    try workbook.write("// An edit.", to: path)
+    #expect(
+      try refusal(workbook)?.contains("\(path.fileName) has changed") == (isStale ? true : nil))
+  }
+
+  @Test func `a file that's dated in the future doesn't keep the runner out of date`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try link(workbook)
+    try date("Chapters/01-Tasks/State.swift", in: workbook, secondsAgo: -3_600)
+    #expect(try refusal(workbook) != nil)
+    try workbook.write("", to: ".build/debug/Runner01")
+    #expect(try refusal(workbook) == nil)
+  }
+}
