@@ -10,7 +10,7 @@ import Testing
   /// Returns the calls that are rejected when `other` is a second file of the chapter.
   private func rejected(state: String, other: String, isInherited: Bool = false) -> [String] {
     SourceFile("actor State {\n\(state)\n}").forbiddenCalls(
-      in: step, path: "State.swift",
+      from: step.functions, path: "State.swift",
       otherFiles: [("Other.swift", SourceFile("extension State {\n\(other)\n}"))],
       inheritedPaths: isInherited ? ["Other.swift"] : []
     ).map { "\($0.path) \($0.call.spelling)" }

@@ -122,9 +122,16 @@ import Testing
   @Test(arguments: [
     (Duration.zero, "0 s"), (.milliseconds(250), "250 ms"), (.seconds(1), "1 s"),
     (.milliseconds(1500), "1.5 s"), (.nanoseconds(30), "30 ns"), (.seconds(3600), "3600 s"),
+    (.microseconds(1_234_567), "1.234567 s"), (.nanoseconds(150_000_001), "150.000001 ms"),
+    (.microseconds(-50), "-0.05 ms"), (.nanoseconds(999_999_999), "999.999999 ms"),
   ])
   func `durations use a readable unit`(_ duration: Duration, _ text: String) {
     #expect(ResultFormatter.describe(duration) == text)
+  }
+
+  @Test func `only a time that isn't compared is rounded`() {
+    let times: [Duration] = [.microseconds(1_234_567), .nanoseconds(150_000_001), .nanoseconds(30)]
+    #expect(times.map(ResultFormatter.describeRounded) == ["1.235 s", "150 ms", "30 ns"])
   }
 
   @Test func `numbers omit trailing zeros`() {

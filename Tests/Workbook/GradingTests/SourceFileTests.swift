@@ -5,7 +5,8 @@ import Testing
 
 extension SourceFile {
   func forbiddenCalls(in step: Step) -> [ForbiddenAPI.Call] {
-    forbiddenCalls(in: step, path: "State.swift", otherFiles: [], inheritedPaths: []).map(\.call)
+    forbiddenCalls(from: step.functions, path: "State.swift", otherFiles: [], inheritedPaths: [])
+      .map(\.call)
   }
 }
 

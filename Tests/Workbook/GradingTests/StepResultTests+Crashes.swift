@@ -1,4 +1,5 @@
 import Foundation
+import SwiftSource
 import Testing
 
 @testable import Grading
@@ -56,16 +57,30 @@ extension StepResultTests {
     }
   }
 
-  @Test func `a stack overflow is recognized`() {
-    let text = """
-      *** Signal 11: Backtracing from 0x561e2173246a... done ***
-        0   0x0000561e State.first() + 10 in runner at /x/Chapters/01-Tasks/State.swift:28
-      """
-    let result = makeResult([checkingLine], output: text, exitStatus: .signaled(SIGSEGV))
-    #expect(
-      result.violation?.summary
-        == "first() crashed: the stack overflowed (infinite recursion?).")
-    #expect(result.position?.line == 28)
+  @Test(arguments: [
+    ([0, 1, 149_708], "the stack overflowed (infinite recursion?)"),
+    ([0, 1, 17], "it accessed invalid memory"),
+    ([], "it accessed invalid memory, or its stack overflowed"),
+  ])
+  func `only a deep stack has overflowed`(_ frames: [Int], _ reason: String) {
+    let lines: [String] = frames.map {
+      "  \($0)   0x0000561e State.first() + 10 in runner at /x/Chapters/01-Tasks/State.swift:28"
+    }
+    let result = makeResult(
+      [checkingLine], output: lines.joined(separator: "\n"), exitStatus: .signaled(SIGSEGV))
+    #expect(result.violation?.summary == "first() crashed: \(reason).")
+    #expect(frames.isEmpty || result.position?.line == 28)
+  }
+
+  @Test(arguments: [
+    ("[unowned self]", true), ("[timeout, unowned(safe) self]", true), ("[weak self]", false),
+    ("[unowned other]", false), ("/* [unowned self] */ _", false),
+  ])
+  func `a crash names the line that captures an unowned self`(_ capture: String, _ isNamed: Bool) {
+    let source = SourceFile("actor State {\n  func first() {\n    Task { \(capture) in }\n  }\n}")
+    let result = makeResult([checkingLine], exitStatus: .signaled(SIGSEGV), source: source)
+    let advice: String = "Line 3 of State.swift captures `[unowned self]`"
+    #expect(result.violation?.summary.contains(advice) == isNamed)
   }
 
   @Test func `an infinite loop is reported as a timeout, not a crash`() {

@@ -10,7 +10,7 @@ extension StepResultTests {
   /// Returns the result of a process that stopped with frames on these lines, innermost first.
   private func stop(
     at lines: [Int], loop header: String, marker: String = ExceededLimit.loop.marker,
-    signal: Int32 = SIGTRAP, inside innerFrames: [String] = []
+    signal: Int32 = SIGTRAP, depth: Int = 0, inside innerFrames: [String] = []
   ) -> StepResult {
     let code = """
       actor State {
@@ -28,7 +28,9 @@ extension StepResultTests {
         var isBusy: Bool { true }
       }
       """
-    let frames: [String] = lines.map { "  0   0x0000 f() + 1 in runner at /x/\(file):\($0):3" }
+    let frames: [String] = lines.map {
+      "  \(depth)   0x0000 f() + 1 in runner at /x/\(file):\($0):3"
+    }
     return makeResult(
       [checkingLine], output: ([marker] + innerFrames + frames).joined(separator: "\n"),
       exitStatus: .signaled(signal), source: SourceFile(code))
@@ -91,7 +93,8 @@ extension StepResultTests {
   }
 
   @Test func `a stack overflow names the recursive function`() {
-    let result: StepResult = stop(at: [11, 7, 7, 7, 7], loop: "do", marker: "", signal: SIGSEGV)
+    let lines: [Int] = [11] + Array(repeating: 7, count: 4)
+    let result: StepResult = stop(at: lines, loop: "do", marker: "", signal: SIGSEGV, depth: 9_000)
     #expect(result.violation?.summary.hasPrefix("middle() crashed: the stack overflowed") == true)
   }
 

@@ -101,7 +101,7 @@ package struct GradingPipeline: Sendable {
       }
     } catch let failure as CompilerFailure {
       // One learner's crash mustn't keep the board from grading anything else.
-      guard let problem = failure.problem else { throw failure }
+      guard let problem = failure.problem(in: submission) else { throw failure }
       return .failure(problem)
     }
   }

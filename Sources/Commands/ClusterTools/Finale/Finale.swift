@@ -125,7 +125,7 @@ struct Finale {
   /// attempts. Servers that ignore heartbeats fail all three.
   private func verifyStableTerm(of leader: ServerStatus) async throws {
     let time = LocalCluster.electionTimeout.upperBound * 5
-    let duration = ResultFormatter.describe(time)
+    let duration = ResultFormatter.describeRounded(time)
     let progress = ProgressIndicator("watching for \(duration) …", console: console)
     defer { progress.end() }
     var terms = [leader.term]

@@ -211,7 +211,8 @@ package struct FaultLocalizer: Sendable {
         other.key != site.key
           && (other.relation != nil || members.contains { $0.key == other.key })
       }
-      location.suspects = [site] + others
+      // A forbidden call is wrong whatever the other code does.
+      location.suspects = old.evidence == .line ? [site] : [site] + others
       if isCertain { location.evidence = .line }
       return location
     }

@@ -23,7 +23,7 @@ package enum ChapterProblem: Error, Hashable, Sendable {
   /// The errors, in the order in which to fix them. See `CompileDiagnoser`.
   case doesNotCompile([CompileError])
   /// The compiler works, but fails on this code without giving a position.
-  case crashesCompiler(output: String)
+  case crashesCompiler(output: String, suspect: UnownedCapture? = nil)
 
   /// Returns any problem with the learner's files that can be found without building them.
   ///
@@ -96,9 +96,10 @@ package enum ChapterProblem: Error, Hashable, Sendable {
         : "Chapters/Updating.md explains how to undo a `git pull`."
       return "\(problem.reason(in: path)). \(advice)"
     case .stray(let file): return file.message(style: style)
-    case .crashesCompiler(let output):
+    case .crashesCompiler(let output, let suspect):
       let detail: String = output.isEmpty ? "" : " It said: \(output)"
-      return "The compiler failed without naming a line in \(path).\(detail)"
+      let advice: String = suspect.map { " \($0.advice.escapingControlCharacters)" } ?? ""
+      return "The compiler failed without naming a line in \(path).\(advice)\(detail)"
     case .doesNotCompile(let errors):
       let detail = errors.first.map { " \(style.location($0.position)): \($0.message)" } ?? ""
       let quotation: String = errors.first?.quotation(style: style).map { " \($0)" } ?? ""
@@ -155,6 +156,8 @@ package enum ChapterProblem: Error, Hashable, Sendable {
       action = "resolve the conflict in \(path)."
     case .malformed(_, .conflictMarker): action = "undo the pull, or resolve the conflict."
     case .doesNotCompile(let errors): action = errors.first?.remedy ?? "make \(path) compile."
+    case .crashesCompiler(_, let suspect?):
+      action = "delete `[unowned self]` at \(style.location(suspect.position))."
     case .crashesCompiler: action = "undo the last edit, or write it in another way."
     case .malformed: action = "make \(path) compile."
     }

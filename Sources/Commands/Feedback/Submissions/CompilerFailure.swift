@@ -1,5 +1,6 @@
 internal import Grading
 internal import Platform
+internal import SwiftSource
 
 /// The compiler failed, but not because of an error in a submission.
 package struct CompilerFailure: Error, CustomStringConvertible {
@@ -20,11 +21,14 @@ package struct CompilerFailure: Error, CustomStringConvertible {
     self.lines = lines
   }
 
-  /// The problem with the chapter, or nil if the compiler fails on any code.
-  package var problem: ChapterProblem? {
+  /// Returns the problem with the chapter, or nil if the compiler fails on any code.
+  package func problem(in submission: Submission) -> ChapterProblem? {
     guard kind == .gaveNoPosition else { return nil }
     let line: String = lines.first { $0.contains("error") } ?? lines.first ?? ""
-    return .crashesCompiler(output: line.printable(maxLength: 200))
+    let files: [(path: String, source: SourceFile)] = submission.sourceFiles
+      .sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    return .crashesCompiler(
+      output: line.printable(maxLength: 200), suspect: UnownedCapture(in: files))
   }
 
   package var description: String {

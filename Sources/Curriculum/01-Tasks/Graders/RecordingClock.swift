@@ -95,8 +95,8 @@ extension Check {
           expected: "one sleep for the whole wait", actual: "\(loop.count) sleeps of \(length)")
       }
       let advice: String =
-        " Your code polls with clock.sleep, so it can be up to \(length) late. Wait with "
-        + (step == "1.6" ? "a continuation." : "a continuation, or with await Task.yield().")
+        " Your code polls with clock.sleep, so it can be up to \(length) late. Wait with a "
+        + "continuation."
       @Sendable func explained(_ violation: RuleViolation) -> RuleViolation {
         var violation: RuleViolation = violation
         violation.summary += advice

@@ -93,8 +93,10 @@ extension CounterChecks {
       }
     }
 
-    Check("2.3.limit", "The limit must be checked after permission arrives, not only before.") {
-      check in
+    Check(
+      "2.3.limit",
+      "A call increments only if the value is still below its limit. Any await can change it."
+    ) { check in
       @Sendable func verify(_ run: BoundedIncrementRun) throws {
         try check.expect(
           run.value <= run.limit,

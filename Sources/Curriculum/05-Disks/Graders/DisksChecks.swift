@@ -34,7 +34,7 @@ enum DisksChecks<State: DisksContract>: ClusterGrader {
     case "5.5": persistHistories + [persistCostCheck]
     case "5.6": recoveryHistories
     case "5.7": messageHistories
-    case "5.8": leaderDiskChecks + [quorumCheck, submitHistories]
+    case "5.8": leaderDiskChecks + [quorumCheck] + submitHistories
     case "5.9": rewriteHistories
     case "5.10":
       clusterChecks

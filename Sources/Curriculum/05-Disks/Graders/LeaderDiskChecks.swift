@@ -121,13 +121,16 @@ extension DisksChecks {
           "S1 stepped down before replicating a command, and gave its client the wrong outcome.",
           expected: "unknown", actual: outcome.shortDescription)
       }
-      try check.runOnce(onDeadlock: .ignored) { simulation in
+      try check.runOnce { simulation in
         let harness = try await makeLeader(servers: 3, responsivePeers: 2, in: simulation)
         for operation in 1...9 {
           harness.folder.faults[harness.folder.operationCount + operation] = .ioError
         }
-        let outcome = await harness.submit("x")
-        guard case .refused = outcome else { return }
+        // The client may be kept waiting, or polling, until the host stops the server.
+        let outcomes = TaskResults<Contracts.Outcome>()
+        simulation.spawn { outcomes[1] = await harness.submit("x") }
+        await harness.base.wait(for: .seconds(60))
+        guard let outcome = outcomes[1], case .refused = outcome else { return }
         throw check.violation(
           "S1's disk failed, and S1 rejected a command that S2 and S3 had already stored.",
           expected: "applied, unknown, or no response", actual: outcome.shortDescription)

@@ -2,6 +2,8 @@
 ///
 /// That depends on what the step's chapter injects, so the outlines supply it.
 package struct Alternatives: Hashable, Codable, Sendable {
+  package static let noWait: String = "no wait, or a continuation"
+
   /// The details to show below the rules about time, randomness and threads.
   package var time, randomness, threads: String?
   /// What to write instead of sleeping on the system clock.
@@ -10,7 +12,7 @@ package struct Alternatives: Hashable, Codable, Sendable {
   package init(
     time: String? = nil, randomness: String? = nil,
     threads: String = "Use tasks, and let Swift isolate them.",
-    sleep: String = "a continuation, or await Task.yield()"
+    sleep: String = Self.noWait
   ) {
     self.time = time
     self.randomness = randomness

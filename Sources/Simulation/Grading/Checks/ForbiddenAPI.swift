@@ -10,6 +10,12 @@ package struct ForbiddenAPI: Sendable {
     let rule: Rule
     let spelling: String
     let line: Int
+
+    /// The spelling of a counted `YieldLoop`.
+    fileprivate static let yieldLoop: String = "a loop that only yields"
+
+    /// Whether the call only waits, and so can hide a race.
+    var isSleep: Bool { spelling == Self.yieldLoop || spelling.hasSuffix("sleep") }
   }
 
   /// Returns the forbidden calls in `tokens`.
@@ -24,6 +30,9 @@ package struct ForbiddenAPI: Sendable {
       if let candidates = byFirstToken[tokens[index].text] {
         calls += candidates.filter { $0.matches(tokens, at: index, declared: declared) }
           .map { Call(rule: $0.rule, spelling: $0.spelling, line: tokens[index].line) }
+      }
+      if YieldLoop(at: index, in: tokens)?.isCounted == true {
+        calls.append(Call(rule: timeRule, spelling: Call.yieldLoop, line: tokens[index].line))
       }
       index += 1
     }
@@ -69,6 +78,10 @@ package struct ForbiddenAPI: Sendable {
     "injected.threads", "Don't use the system's threads, queues or locks.",
     section: "chapter 1, injected dependencies")
 
+  static let adviceForSleep: String =
+    "Waiting doesn't fix a race, so if that's its purpose, delete the wait. To wait for an event, "
+    + "use a continuation."
+
   static let isolationRule = Rule(
     "isolation.unchecked",
     "Don't bypass the compiler's concurrency checks. They protect your code from data races.",
@@ -108,23 +121,27 @@ package struct ForbiddenAPI: Sendable {
 
 extension ForbiddenAPI.Call {
   func violation(in step: Step) -> RuleViolation {
-    let isSleep: Bool = rule == ForbiddenAPI.timeRule && spelling.hasSuffix("sleep")
+    var summary: String = "Line \(line) uses \(spelling), which isn't allowed in this workbook."
+    var expected: String = isSleep ? step.alternatives.sleep : "no use of \(spelling)"
+    if spelling == Self.yieldLoop {
+      summary = "Line \(line) only yields a fixed number of times, which is a kind of sleep."
+      expected = Alternatives.noWait
+    }
+    if isSleep { summary += " \(ForbiddenAPI.adviceForSleep)" }
     return step.alternatives.detailing(rule).violation(
-      "Line \(line) uses \(spelling), which isn't allowed in this workbook.",
-      expected: isSleep ? step.alternatives.sleep : "no use of \(spelling)",
-      actual: "\(spelling) on line \(line)")
+      summary, expected: expected, actual: "\(spelling) on line \(line)")
   }
 }
 
 extension SourceFile {
-  /// Returns a step's forbidden calls in this file and in the chapter's other files.
+  /// Returns the forbidden calls that some steps' functions make, in any of a chapter's files.
   ///
   /// Code is judged the same in any file, so a helper counts only against the steps that call it.
   /// Calls outside any function count against every step.
   ///
   /// - Parameter inheritedPaths: The files with earlier chapters' steps, which any step may run.
   func forbiddenCalls(
-    in step: Step, path: String, otherFiles: [(path: String, source: SourceFile)],
+    from names: [String], path: String, otherFiles: [(path: String, source: SourceFile)],
     inheritedPaths: [String]
   ) -> [(path: String, call: ForbiddenAPI.Call)] {
     let others = otherFiles.map(\.source)
@@ -133,14 +150,14 @@ extension SourceFile {
     }
     let roots = candidates.indices.filter { index in
       let (file, function) = candidates[index]
-      return step.functions.contains(where: function.matches)
+      return names.contains(where: function.matches)
         || inheritedPaths.contains(file.path) && file.source.isPublic(function)
     }
     var reached = Set(roots)
-    var pending = reachableFunctions(from: step.functions) + roots.map { candidates[$0].function }
+    var pending = reachableFunctions(from: names) + roots.map { candidates[$0].function }
     let indicesByName = Dictionary(grouping: candidates.indices) { candidates[$0].function.name }
     // Calls are matched by name alone, and a step's other overloads belong to other steps.
-    var followedNames = Set(step.functions.map { String($0.prefix { $0 != "(" }) })
+    var followedNames = Set(names.map { String($0.prefix { $0 != "(" }) })
       .union(roots.map { candidates[$0].function.name })
     while let caller = pending.popLast() {
       for token in caller.tokens {
@@ -155,8 +172,8 @@ extension SourceFile {
       !inheritedPaths.contains($0.file.path)
     }
     .flatMap { $0.function.tokens.map(\.text) }.unique
-    .filter { name in !step.functions.contains { $0.hasPrefix(name + "(") } }
-    let local = reachableFunctions(from: step.functions + calledBack)
+    .filter { name in !names.contains { $0.hasPrefix(name + "(") } }
+    let local = reachableFunctions(from: names + calledBack)
     return forbiddenCalls(in: local, shadowedBy: others).map { (path, $0) }
       + otherFiles.flatMap { path, source in
         let functions = reached.map { candidates[$0] }.filter { $0.file.path == path }

@@ -114,7 +114,7 @@ extension RuleViolation {
     let isSleep: Bool = leak == .realSleep
     let rule: Rule = isSleep ? ForbiddenAPI.timeRule : ForbiddenAPI.threadsRule
     return alternatives.detailing(rule).violation(
-      "\(check.call): \(leak.description)",
+      "\(check.call): \(leak.description)" + (isSleep ? " \(ForbiddenAPI.adviceForSleep)" : ""),
       expected: isSleep ? alternatives.sleep : "all work runs in the simulator",
       actual: isSleep ? "a sleep on the real clock" : "work on another thread")
   }

@@ -40,7 +40,7 @@ public struct TraceTable: Sendable {
     let lanes = Self.lanes(of: events)
     let rows = events.count > maxRows ? Self.collapsed(events) : events.map(Row.event)
     let shown = rows.suffix(maxRows)
-    let timeLabels = shown.map { ResultFormatter.describe($0.time) }
+    let timeLabels = shown.map { ResultFormatter.describeRounded($0.time) }
     let timeWidth = max(4, timeLabels.map(\.count).max() ?? 0)
     let laneWidths = lanes.map { lane in
       max(lane.count, shown.compactMap { $0.text(in: lane)?.count }.max() ?? 0)

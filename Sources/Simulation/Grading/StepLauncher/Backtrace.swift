@@ -72,6 +72,11 @@ struct Backtrace {
     }
   }
 
+  /// The number of calls on the stack, including any that were left out, or nil without a trace.
+  var depth: Int? {
+    frames.compactMap { Int($0.drop(while: \.isWhitespace).prefix(while: \.isNumber)) }.max()
+  }
+
   /// Whether any frame has a line, which shows that this system can find line numbers at all.
   var hasLineNumbers: Bool { frames.contains { $0.contains(/\.swift:\d/) } }
 

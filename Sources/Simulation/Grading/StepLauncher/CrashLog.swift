@@ -37,20 +37,25 @@ public struct CrashLog: Sendable {
       frames.compactMap(\.position).first ?? Self.positionInErrorMessage(in: text, among: paths)
       ?? backtrace.position(inTests: testPaths)
       ?? Self.positionInErrorMessage(in: text, among: testPaths)
-    isSample = [.loop, .cpuTime, .memory].contains(exceededLimit) || Self.isStackOverflow(signal)
+    let hasOverflowed: Bool = Self.isBadAccess(signal) && backtrace.depth ?? 0 >= Self.overflowDepth
+    isSample = [.loop, .cpuTime, .memory].contains(exceededLimit) || hasOverflowed
     // Memory can run out anywhere, so that doesn't show whose code used it.
     let isInGrader: Bool = position == nil && !backtrace.includesChapter && exceededLimit != .memory
     graderPosition = isInGrader ? backtrace.graderPosition : nil
     reason =
       exceededLimit == .memory
-      ? "it exceeded the memory limit" : Self.reason(in: text, signal: signal)
+      ? "it exceeded the memory limit"
+      : Self.reason(in: text, signal: signal, depth: backtrace.depth)
   }
 
-  private static func isStackOverflow(_ signal: Int32?) -> Bool {
+  /// A bad access at least this many calls deep is taken to be a stack overflow.
+  private static let overflowDepth: Int = 200
+
+  private static func isBadAccess(_ signal: Int32?) -> Bool {
     signal == SIGSEGV || signal == SIGBUS
   }
 
-  private static func reason(in text: String, signal: Int32?) -> String {
+  private static func reason(in text: String, signal: Int32?, depth: Int?) -> String {
     let misuse = /CONTINUATION MISUSE: (.{0,200}?) tried to resume its continuation more than once/
     if let match = text.firstMatch(of: misuse) {
       return "the continuation created in \(match.1) was resumed twice"
@@ -60,7 +65,11 @@ public struct CrashLog: Sendable {
     if let match = text.firstMatch(of: trap) ?? text.firstMatch(of: runtimeFailure) {
       return phrase(String(match.1))
     }
-    if isStackOverflow(signal) { return "the stack overflowed (infinite recursion?)" }
+    if isBadAccess(signal) {
+      guard let depth else { return "it accessed invalid memory, or its stack overflowed" }
+      return depth >= overflowDepth
+        ? "the stack overflowed (infinite recursion?)" : "it accessed invalid memory"
+    }
     if let signal { return "it was terminated by signal \(signal)" }
     return "it exited without an error message"
   }

@@ -47,12 +47,12 @@ package struct HeartbeatChecks<State: ServerContract> {
           harness.fireHeartbeatTimer()
           await harness.wait(until: .seconds(2))
           if let sent = harness.network.sentRPCs.first(where: { $0.time >= start }) {
+            let delay: String = ResultFormatter.describeRounded(sent.time - start)
             throw check.violation(
-              "S1 was \(role), but it sent a message when its heartbeat timer fired.",
-              [
-                Fact("S1", await harness.server.report.shortDescription),
-                Fact("sent after", ResultFormatter.describe(sent.time - start)),
-              ], expected: "no message",
+              sent.time == start
+                ? "S1 was \(role), but it sent a message when its heartbeat timer fired."
+                : "S1 was \(role), but it still sent a message, \(delay) after its timer fired.",
+              [Fact("S1", await harness.server.report.shortDescription)], expected: "no message",
               actual: "\(sent.message.description(hasLog: hasLog)) to \(sent.peer)",
               at: sent.time)
           }

@@ -152,7 +152,8 @@ package final class ScriptedPeers: Network {
         $0[index].acknowledgedIndex = (request as? InstallSnapshot)?.lastIncludedIndex
       }
     }
-    let age = ResultFormatter.describe(simulation.now - rpcLog.withLock { $0[index].time })
+    let age = ResultFormatter.describeRounded(
+      simulation.now - rpcLog.withLock { $0[index].time })
     simulation.record(
       "\(sender)", "receives \(reply.shortDescription) from \(peer), \(age) after the request")
     simulation.recordEvent(Trace.Event(.delivered, sender, peer: peer, number: replyNumber))

@@ -93,9 +93,15 @@ package struct ServerHarness<State: ServerContract>: Sendable {
   }
 
   /// Calls handlers to make the server leader of the next term. Its first heartbeat is due at once.
-  package func makeLeader() async {
+  package func makeLeader() async { _ = await makeLeader(behind: []) }
+
+  /// Delivers `requests` and then makes the server leader, without letting any task run in between.
+  ///
+  /// - Returns: The server's state afterward.
+  package func makeLeader(behind requests: [AnyMessage]) async -> ServerReport {
     let peers = peers
     await invoke(handler: "becomeCandidate, then a vote from each peer") { server in
+      for request in requests { _ = deliver(request, to: server) }
       let request = server.becomeCandidate()
       for peer in peers where server.report.role == .candidate {
         let reply = RequestVote.Reply(term: request.term, voteGranted: true)
@@ -109,6 +115,7 @@ package struct ServerHarness<State: ServerContract>: Sendable {
     let outcome =
       report.role == .leader ? "becomes leader" : "has every vote, but is a \(report.role.rawValue)"
     simulation.record("\(id)", "\(outcome) in term \(report.currentTerm)")
+    return report
   }
 
   package func deliverTerm5VoteRequest() async {

@@ -48,6 +48,25 @@ import Testing
     #expect(workbook.builds.count == 1)
   }
 
+  @Test func `a crash of the compiler names an unowned self, and deleting it helps`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let crash: String = "if grep -qs unowned \(tasks.statePath) && [ $1 != -typecheck ]"
+    let context: CommandContext = try await prepare(
+      workbook, swiftc: "\(crash); then exit 1; else real \"$@\"; fi")
+    let solution: String = try TestWorkbook.solution(of: tasks)
+    let line: Int = try #require(
+      solution.components(separatedBy: "\n").firstIndex { $0.hasSuffix("timer = Task {") })
+    try workbook.write(
+      solution.replacing("timer = Task {", with: "timer = Task { [unowned self] in"),
+      to: tasks.statePath)
+    #expect(await workbook.run("check 1.9", in: context) == 1)
+    let advice: String = "Next: delete `[unowned self]` at \(tasks.statePath):\(line + 1)."
+    #expect(workbook.output.text.collapsingWhitespace.contains(advice))
+    try workbook.write(solution, to: tasks.statePath)
+    #expect(await workbook.run("check 1.9", in: context) == 0)
+  }
+
   @Test func `an error that the compiler loses when it crashes is still shown`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }

@@ -30,6 +30,8 @@ enum NetworkHistoryKind {
   case racing
   /// Like `racing`, but S1 is also deposed while its tasks wait, and every timeout takes 500 ms.
   case interrupted
+  /// Like `stormy`, but S1 is also deposed and reelected before any of its tasks can run.
+  case reelected
   /// The history starts with a long outage, a long log, or many clients.
   case large
 }
@@ -43,6 +45,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     case command, burst, stream, wait, link, takeover, race, cancel
     /// Only `.interrupted` histories have these.
     case interruption, idleCommands
+    case reelection
   }
 
   /// The number of requests after which peers stop replying, so that a flood is reported with its
@@ -69,7 +72,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   /// When S1 last won an election.
   var electionTime: Duration = .zero
   /// How many commands clients had submitted by then.
-  private var commandsBeforeElection: Int = 0
+  var commandsBeforeElection: Int = 0
   /// The leader that S1 has heard from in its current term.
   var otherLeader: ServerID?
   /// The highest index that another leader has committed.
@@ -85,7 +88,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     var setup = history.setup
     var servers =
       kind == .large ? 3 : kind == .calm ? setup.int(in: 2...3) : setup.pick(1, 2, 3, 3, 4, 5, 5)
-    if kind == .interrupted { servers = setup.pick(2, 3, 3, 3, 4, 5) }
+    if kind == .interrupted || kind == .reelected { servers = setup.pick(2, 3, 3, 3, 4, 5) }
     if stage == .committing {
       servers = setup.pick(3, 5, 5, setup.int(in: 2...9), setup.int(in: 6...9))
     }
@@ -138,6 +141,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     if kind == .racing { events += [.race, .race, .cancel] }
     if kind == .interrupted { events += [.interruption, .interruption, .interruption, .link] }
     if stage == .eagerSending { events += Array(repeating: .idleCommands, count: 5) }
+    if kind == .reelected { events = [.reelection, .reelection, .command, .wait, .link] }
     if kind == .calm { events = [.command, .command, .command, .takeover] }
     if stage >= .applying, kind == .calm || kind != .large && !setup.oneIn(4) { startConsumer() }
     if kind == .interrupted, harness.peers.count > 1, setup.oneIn(2) {
@@ -192,6 +196,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
       }
       cancelClient(using: &rng)
     case .interruption where !isBusy: try await interruptReplication(using: &rng)
+    case .reelection where !isBusy: try await loseAndRegainLeadership(using: &rng)
     case .idleCommands where !isBusy:
       try await checkEagerSending { try await submit(count: 1, using: &rng) }
     case .wait where kind == .interrupted && rng.oneIn(3): await wait(milliseconds: 550)
@@ -215,79 +220,9 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     try await check()
   }
 
-  private func setLink(to peer: ServerID, _ link: ScriptedLink) {
+  func setLink(to peer: ServerID, _ link: ScriptedLink) {
     history.record("from now on, \(peer) \(link.rawValue)")
     links.value[peer] = link
-  }
-
-  private func elect() async {
-    checkedCommitIndex = report.commitIndex
-    commandsBeforeElection = clients.commandCount
-    await harness.makeLeader()
-    await observe()
-    history.record("S1 wins term \(report.currentTerm)")
-    (electionTime, otherLeader) = (history.simulation.now, nil)
-  }
-
-  /// Elects a peer that has every entry that's on a quorum. It then appends an entry of its own.
-  func takeOver(using rng: inout SeededGenerator) async throws {
-    let candidates = harness.peers.filter { storedIndex(on: $0) >= storedIndex }
-    guard let leader = candidates.randomElement(using: &rng) else { return }
-    let (term, keptIndex) = (report.currentTerm.next, storedIndex(on: leader))
-    var leaderLog = log
-    leaderLog.truncate(after: keptIndex)
-    let vote = RequestVote(
-      term: term, candidateID: leader, lastLogIndex: keptIndex, lastLogTerm: leaderLog.lastTerm)
-    leaderLog.append(
-      LogEntry(term: term, command: KeyValue.Operation.put(key: "a", value: "t\(term)").command)
-    )
-    history.record("\(leader) wins term \(term), and appends an entry at index \(keptIndex.next)")
-    for peer in harness.peers { _ = followers.reply(AnyMessage(vote), peer) }
-    if rng.oneIn(2) {
-      let isAsked = rng.oneIn(2)
-      history.record(isAsked ? "S1 receives \(vote.shortDescription)" : "60 ms pass")
-      if !isAsked {
-        await runTimers(for: 60)
-      } else if kind == .interrupted {
-        await interrupt(with: [AnyMessage(vote)], using: &rng)
-      } else {
-        await harness.deliver(vote)
-      }
-      await observe()
-      if report.currentTerm == term { otherLeader = nil }
-      try await check()
-    }
-    func request(after index: LogIndex, leaderCommit: LogIndex = 0) -> AppendEntries {
-      AppendEntries(
-        term: term, leaderID: leader, prevLogIndex: index,
-        prevLogTerm: leaderLog.term(at: index) ?? 0,
-        entries: leaderLog.suffix(from: index.next), leaderCommit: leaderCommit)
-    }
-    let reached = harness.peers.filter { $0 == leader || !rng.oneIn(4) }
-    for peer in reached {
-      _ = followers.reply(AnyMessage(request(after: min(keptIndex, storedIndex(on: peer)))), peer)
-    }
-    let isCommitted = 2 * reached.count > harness.peers.count + 1 && !rng.oneIn(3)
-    if isCommitted { otherCommitIndex = keptIndex.next }
-    history.record("S1 receives that entry" + (isCommitted ? ", which is committed" : ""))
-    harness.remember(leaderLog.suffix(from: keptIndex.next), after: keptIndex)
-    // Back-to-back requests advance commitIndex twice before any other task can run.
-    let leaderCommits =
-      kind != .calm && rng.oneIn(2)
-      ? [min(storedIndex, otherCommitIndex), otherCommitIndex] : [otherCommitIndex]
-    if leaderCommits.count > 1 {
-      history.record(
-        "it arrives twice, with leaderCommit \(leaderCommits[0]) and \(leaderCommits[1])")
-    }
-    let requests = leaderCommits.map { request(after: keptIndex, leaderCommit: $0) }
-    if kind == .interrupted {
-      await interrupt(with: requests.map(AnyMessage.init), using: &rng)
-    } else {
-      await harness.server.withIsolation { server in
-        for request in requests { _ = server.receive(request) }
-      }
-    }
-    otherLeader = leader
   }
 
   /// Repairs the network, and verifies that every peer, client, and consumer gets everything.
@@ -349,7 +284,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   /// The last index of S1's log that a quorum has stored, whether or not S1 knows it.
   var storedIndex: LogIndex { quorumIndex(storedIndex(on:)) }
 
-  private func storedIndex(on peer: ServerID) -> LogIndex {
+  func storedIndex(on peer: ServerID) -> LogIndex {
     followers.log(of: peer).lastCommonIndex(with: log)
   }
 
@@ -367,8 +302,12 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     await harness.wait(for: .nanoseconds(1))
     // A reply may be due at this very instant.
     await Simulation.settle()
+    note(await harness.server.report)
+  }
+
+  func note(_ newReport: ServerReport) {
     let (wasLeader, oldTerm, oldLog) = (isLeader, report.currentTerm, log)
-    report = await harness.server.report
+    report = newReport
     if wasLeader, !isLeader {
       history.record("S1 has stepped down, and is in term \(report.currentTerm)")
     }
