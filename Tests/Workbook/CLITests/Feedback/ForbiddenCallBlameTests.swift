@@ -32,4 +32,19 @@ import Testing
     #expect(screen.contains("Look in heartbeatIntervalElapsed(): \(chapter.statePath):\(line) "))
     #expect(screen.contains("Next: fix 3.7") && !screen.contains("could also be"))
   }
+
+  @Test(arguments: [
+    "try? await Task.sleep(for: .seconds(1))", "for _ in 1...9 { await Task.yield() }",
+  ])
+  func `so is a wait in a task that the initializer starts`(_ wait: String) async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let chapter: Chapter = try workbook.chapter(3)
+    var lines: [String] = try TestWorkbook.solution(of: chapter).components(separatedBy: "\n")
+    let index: Int = try #require(lines.firstIndex { $0.contains("public init(") }) + 1
+    lines.insert("Task { \(wait) }", at: index)
+    try workbook.write(lines.joined(separator: "\n"), to: chapter.statePath)
+    #expect(await workbook.run("check 3.8", in: try workbook.withProducts()) == 1)
+    #expect(workbook.output.text.contains("\(chapter.statePath):\(index + 1) "))
+  }
 }
