@@ -14,22 +14,29 @@ package enum LinkedRunner {
     throws -> URL
   {
     let runner: URL = context.products.appendingPathComponent(chapter.runnerName)
+    // Files on a shared volume can be dated by a clock that's ahead of ours.
+    let now: Duration = .seconds(context.clock.now.timeIntervalSince1970)
+    let lastSave: Duration? = sources(of: chapter, target: target, context: context)
+      .compactMap(FileStamp.saveTime).filter { $0 <= now }.max()
+    if let linkTime = FileStamp.modificationTime(ofFile: runner.path), linkTime >= lastSave ?? .zero
+    {
+      return runner
+    }
+    // Without the runner, the next build has to link it, even if SwiftPM thinks that it's current.
+    try? FileManager.default.removeItem(at: runner)
     let variable: String = target == .solution ? "SOLUTION=1 " : ""
-    let advice: String =
-      "Run `\(variable)CHAPTER=\(chapter.number) swift test` to build it."
-    guard let linkTime = FileStamp.modificationTime(ofFile: runner.path) else {
-      throw WorkbookError("Chapter \(chapter.number)'s grader hasn't been built. \(advice)")
-    }
+    throw WorkbookError(
+      "The grader hasn't been built with the current code. Run "
+        + "`\(variable)CHAPTER=\(chapter.number) swift test` to build it.")
+  }
+
+  private static func sources(of chapter: Chapter, target: GradingTarget, context: CommandContext)
+    -> [String]
+  {
     let answer: [String] =
-      target == .solution
-      ? chapter.solutionPaths : context.files(of: chapter).swiftFiles
-    let graders: [String] = FileStamp.paths(
-      inDirectory: context.url("Sources/Curriculum/\(chapter.folder)/Graders").path)
-    for path in answer.map({ context.url($0).path }) + graders.filter({ $0.hasSuffix(".swift") }) {
-      guard let saveTime = FileStamp.saveTime(ofFile: path), saveTime > linkTime else { continue }
-      let name: String = String(path.fileName).escapingControlCharacters
-      throw WorkbookError("\(name) has changed since the grader was built. \(advice)")
-    }
-    return runner
+      target == .solution ? chapter.solutionPaths : context.files(of: chapter).swiftFiles
+    let graders: String = context.url("Sources/Curriculum/\(chapter.folder)/Graders").path
+    return answer.map { context.url($0).path }
+      + FileStamp.paths(inDirectory: graders).filter { $0.hasSuffix(".swift") }
   }
 }

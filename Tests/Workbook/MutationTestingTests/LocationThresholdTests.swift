@@ -15,7 +15,8 @@ import Testing
   }
 
   private func ranked(_ rank: Int?, times count: Int) -> [LocationAccuracy] {
-    Array(repeating: LocationAccuracy(listing: .init(rank: rank, places: ["a", "b"])), count: count)
+    let accuracy = LocationAccuracy(listing: .init(rank: rank, places: ["a", "b"]))
+    return Array(repeating: accuracy, count: count)
   }
 
   private func directed(_ isRight: Bool, times count: Int) -> [LocationAccuracy] {

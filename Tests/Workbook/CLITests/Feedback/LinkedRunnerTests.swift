@@ -7,11 +7,13 @@ import Testing
 @testable import Feedback
 
 @Suite(.concurrent) struct LinkedRunnerTests {
-  private func refusal(_ workbook: TestWorkbook, target: GradingTarget = .learner) throws -> String?
-  {
+  private func refusal(
+    _ workbook: TestWorkbook, target: GradingTarget = .learner, clockOffset: Double = 1
+  ) throws -> String? {
+    var context: CommandContext = workbook.context
+    context.clock = .fixed(at: Date() + clockOffset)
     do {
-      _ = try LinkedRunner.upToDate(
-        for: workbook.chapter(1), target: target, context: workbook.context)
+      _ = try LinkedRunner.upToDate(for: workbook.chapter(1), target: target, context: context)
       return nil
     } catch let error as WorkbookError {
       return error.description
@@ -33,8 +35,7 @@ import Testing
   @Test func `a missing runner is refused`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    #expect(
-      try refusal(workbook)?.contains("hasn't been built. Run `CHAPTER=1 swift test`") == true)
+    #expect(try refusal(workbook)?.contains("Run `CHAPTER=1 swift test`") == true)
     #expect(try refusal(workbook, target: .solution)?.contains("`SOLUTION=1 CHAPTER=1 ") == true)
   }
 
@@ -49,8 +50,16 @@ import Testing
     try link(workbook)
     #expect(try refusal(workbook) == nil)
     try workbook.write("// An edit.", to: path)
-    #expect(
-      try refusal(workbook)?.contains("\(path.fileName) has changed") == (isStale ? true : nil))
+    #expect(try (refusal(workbook) != nil) == isStale)
+    #expect(workbook.exists(".build/debug/Runner01") != isStale)
+  }
+
+  @Test func `a volume whose clock is ahead doesn't make the runner out of date`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try link(workbook)
+    try workbook.write("// An edit.", to: "Chapters/01-Tasks/State.swift")
+    #expect(try refusal(workbook, clockOffset: -30) == nil)
   }
 
   @Test func `a file that's dated in the future doesn't keep the runner out of date`() throws {
