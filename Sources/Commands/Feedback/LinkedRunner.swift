@@ -9,17 +9,24 @@ internal import Platform
 package enum LinkedRunner {
   /// Returns the chapter's runner.
   ///
-  /// - Throws: `WorkbookError` unless it was linked after its code was last saved.
+  /// - Throws: `WorkbookError` unless it was built from the code as it is now.
   package static func upToDate(for chapter: Chapter, target: GradingTarget, context: CommandContext)
     throws -> URL
   {
     let runner: URL = context.products.appendingPathComponent(chapter.runnerName)
-    // Files on a shared volume can be dated by a clock that's ahead of ours.
-    let now: Duration = .seconds(context.clock.now.timeIntervalSince1970)
-    let lastSave: Duration? = sources(of: chapter, target: target, context: context)
-      .compactMap(FileStamp.saveTime).filter { $0 <= now }.max()
-    if let linkTime = FileStamp.modificationTime(ofFile: runner.path), linkTime >= lastSave ?? .zero
-    {
+    let number: Substring = chapter.folder.prefix(2)
+    let answer: (module: String, paths: [String]) =
+      target == .solution
+      ? ("Solution\(number)", chapter.solutionPaths)
+      : ("Chapter\(number)", context.files(of: chapter).swiftFiles)
+    let graders: String = context.url("Sources/Curriculum/\(chapter.folder)/Graders").path
+    let sourcesByModule: [String: [String]] = [
+      answer.module: answer.paths.map { context.url($0).path },
+      "Curriculum\(number)": FileStamp.paths(inDirectory: graders).filter {
+        $0.hasSuffix(".swift")
+      },
+    ]
+    if sourcesByModule.allSatisfy({ isCurrent($0, sources: $1, in: runner, context: context) }) {
       return runner
     }
     // Without the runner, the next build has to link it, even if SwiftPM thinks that it's current.
@@ -30,13 +37,24 @@ package enum LinkedRunner {
         + "`\(variable)CHAPTER=\(chapter.number) swift test` to build it.")
   }
 
-  private static func sources(of chapter: Chapter, target: GradingTarget, context: CommandContext)
-    -> [String]
-  {
-    let answer: [String] =
-      target == .solution ? chapter.solutionPaths : context.files(of: chapter).swiftFiles
-    let graders: String = context.url("Sources/Curriculum/\(chapter.folder)/Graders").path
-    return answer.map { context.url($0).path }
-      + FileStamp.paths(inDirectory: graders).filter { $0.hasSuffix(".swift") }
+  /// Returns whether a module has been compiled since it was saved, and linked since it changed.
+  private static func isCurrent(
+    _ module: String, sources: [String], in runner: URL, context: CommandContext
+  ) -> Bool {
+    func latestChange(to files: [String]) -> Duration {
+      files.compactMap(FileStamp.modificationTime).max() ?? .zero
+    }
+    guard let linkTime = FileStamp.modificationTime(ofFile: runner.path),
+      latestChange(to: GraderCache.objectFiles(of: module, beside: runner)) <= linkTime
+    else { return false }
+    // A save that leaves the object files as they were needs no link, but it does update these.
+    let products: String = context.products.path
+    let sourceInfo: [String] =
+      ["\(products)/Modules/\(module).swiftsourceinfo"]
+      + FileStamp.paths(inDirectory: "\(products)/\(module).swiftmodule")
+    let buildTime: Duration = max(linkTime, latestChange(to: sourceInfo))
+    // Files on a shared volume can be dated by a clock that's ahead of ours.
+    let now: Duration = .seconds(context.clock.now.timeIntervalSince1970)
+    return !sources.compactMap(FileStamp.saveTime).contains { buildTime < $0 && $0 <= now }
   }
 }

@@ -1,4 +1,4 @@
-internal import Foundation
+package import Foundation
 internal import Platform
 
 /// An on-disk cache for expensive values that depend only on the graders, such as test cases.
@@ -61,7 +61,7 @@ package struct GraderCache: Sendable {
   private var objectDigest: String? {
     var stamps: [String] = []
     for module in modules {
-      let files: [String] = objectFiles(of: module)
+      let files: [String] = Self.objectFiles(of: module, beside: runner)
       guard !files.isEmpty else { return nil }
       for file in files {
         guard let stamp = FileStamp.stamp(forFile: file),
@@ -73,8 +73,10 @@ package struct GraderCache: Sendable {
     return ContentHash.digest(of: stamps)
   }
 
+  /// Returns a module's object files, given a runner that was built along with it.
+  ///
   /// Swift Build makes one object file for a module, and the native build system makes a folder.
-  private func objectFiles(of module: String) -> [String] {
+  package static func objectFiles(of module: String, beside runner: URL) -> [String] {
     let base: String = "\(runner.deletingLastPathComponent().path)/\(module)"
     if FileStamp.stamp(forFile: "\(base).o") != nil { return ["\(base).o"] }
     let names: [String]? = try? FileManager.default.contentsOfDirectory(atPath: "\(base).build")

@@ -54,6 +54,23 @@ import Testing
     #expect(workbook.exists(".build/debug/Runner01") != isStale)
   }
 
+  @Test(arguments: [
+    ("Modules/Chapter01.swiftsourceinfo", "Chapter01.build/State.swift.o"),
+    ("Chapter01.swiftmodule/Project/linux.swiftsourceinfo", "Chapter01.o"),
+  ])
+  func `code that's compiled again needs a link only if its object file changes`(
+    _ sourceInfo: String, _ object: String
+  ) throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try link(workbook)
+    try date("Chapters/01-Tasks/State.swift", in: workbook, secondsAgo: 30)
+    try workbook.write("", to: ".build/debug/\(sourceInfo)")
+    #expect(try refusal(workbook) == nil)
+    try workbook.write("", to: ".build/debug/\(object)")
+    #expect(try refusal(workbook) != nil)
+  }
+
   @Test func `a volume whose clock is ahead doesn't make the runner out of date`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
