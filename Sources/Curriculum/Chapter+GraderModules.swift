@@ -12,7 +12,7 @@ extension Chapter {
       "Curriculum", "RunnerCore", "Curriculum\(folder.prefix(2))", "Solution\(folder.prefix(2))",
     ]
     if number >= 3 { modules += ["Linearizability", "RaftTesting", "RaftChecks"] }
-    if number == 4 { modules.append("Curriculum03") }
+    if number == 4 { modules += ["Curriculum03", "Puzzles"] }
     if [4, 5, 9, 10].contains(number) { modules.append("ServerHistories") }
     return modules
   }

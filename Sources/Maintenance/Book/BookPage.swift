@@ -107,7 +107,9 @@ struct BookPage {
     for (number, heading) in hints.steps {
       guard let start = text.range(of: "\n### \(number) ")?.upperBound else { continue }
       let end: String.Index = text[start...].firstRange(of: /\n###?\s/)?.lowerBound ?? text.endIndex
-      let link: String = "[Hints for step \(number)](Hints.md#\(Self.slug(heading.lowercased())))"
+      let puzzle: Substring = heading.firstMatch(of: /, puzzle \d+$/)?.output ?? ""
+      let link: String =
+        "[Hints for step \(number)\(puzzle)](Hints.md#\(Self.slug(heading.lowercased())))"
       text.insert(contentsOf: "\n\(link)\n", at: end)
     }
   }

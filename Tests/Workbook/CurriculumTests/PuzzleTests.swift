@@ -7,6 +7,7 @@ import Testing
 @testable import Curriculum04
 @testable import Grading
 @testable import ModelVariants
+@testable import Puzzles
 @testable import RaftTesting
 
 /// Tests the moves of step 4.12, on the flawed servers and on correct ones.
@@ -31,20 +32,13 @@ import Testing
     }
   }
 
-  private static let allMoves: [PuzzleMove] = PuzzleMove.servers.flatMap { server in
-    [.write(to: server)]
-      + PuzzleMove.servers.filter { $0 != server }.flatMap { peer -> [PuzzleMove] in
-        [.elect(server, asking: peer), .replicate(from: server, to: peer)]
-      }
-  }
-
   /// Searches breadth first for up to eight moves that lose a committed entry.
   private func shortestLoss<Variant: ModelVariant>(on _: Variant.Type) async -> [PuzzleMove]? {
     var seen: Set<Position> = []
     var frontier = [(cluster: Variant.puzzleCluster, moves: [PuzzleMove]())]
     for depth in 1...8 {
       // Only an election does anything at first, and the servers are all alike.
-      let choices: [PuzzleMove] = depth == 1 ? [.elect(1, asking: 2)] : Self.allMoves
+      let choices: [PuzzleMove] = depth == 1 ? [.elect(1, asking: 2)] : PuzzleMove.all
       let positions = frontier
       frontier = []
       for (start, moves) in positions {
@@ -68,7 +62,7 @@ import Testing
     ]
     #expect(answers.map(\.?.count) == [6, 7, 8])
     for (puzzle, answer) in zip(Puzzle.allCases, answers) {
-      #expect(await puzzle.play(try #require(answer)).last?.loss != nil)
+      #expect(await PuzzleGame(puzzle, moves: try #require(answer)).isWon)
     }
   }
 
@@ -79,7 +73,7 @@ import Testing
   @Test func `the solution to a puzzle solves no later one`() async {
     for (index, puzzle) in Puzzle.allCases.enumerated() {
       for later in Puzzle.allCases[(index + 1)...] {
-        #expect(await later.play(puzzle.moves(of: Solution04.State.self)).last?.loss == nil)
+        #expect(await !PuzzleGame(later, moves: puzzle.moves(of: Solution04.State.self)).isWon)
       }
     }
   }
@@ -114,41 +108,115 @@ import Testing
 
   @Test(arguments: remarks)
   func `a move that falls short says why`(moves: [PuzzleMove], remark: String?) async {
-    let report = await Puzzle.longerLog.report(of: Puzzle.longerLog.play(Self.start + moves))
-    #expect(report.rows.last?.remark == remark)
-    #expect(!report.isSolved)
+    let game: PuzzleGame = await PuzzleGame(.longerLog, moves: Self.start + moves)
+    #expect(game.rows.last?.remark == remark)
+    #expect(!game.isWon)
   }
 
   @Test func `a rejection gives the reason that these voters go by`() async {
-    let moves: [PuzzleMove] = Self.start + [.elect(3, asking: 1)]
-    let report = await Puzzle.oldTerm.report(of: Puzzle.oldTerm.play(moves))
-    #expect(report.rows.last?.remark == "S1 rejects S3, whose log ends in a lower term.")
+    let moves: [PuzzleMove] =
+      Self.start + [.write(to: 1), .elect(3, asking: 2), .write(to: 3), .elect(3, asking: 1)]
+    func remark(_ puzzle: Puzzle, _ last: PuzzleMove) async -> String? {
+      await PuzzleGame(puzzle, moves: moves + [last]).rows.last?.remark
+    }
+    #expect(
+      await remark(.oldTerm, .elect(1, asking: 3))
+        == "S3 rejects S1, whose log is longer but ends in a lower term.")
+    #expect(
+      await remark(.longerLog, .elect(2, asking: 3)) == "S3 rejects S2, whose log is shorter.")
+  }
+
+  @Test func `the page has a sentence for each move`() async {
+    let game: PuzzleGame = await PuzzleGame(nil, moves: Solution04.State.oldTermPuzzle())
+    let unheard: String = "hasn't heard, and still acts as a leader."
+    let withheld: String = "but commits nothing, because no entry from its current term"
+    #expect(
+      game.played.map(game.narration) == [
+        "S1 runs in term 1 and wins S2's vote.",
+        "S1 appends write A to its own log, and the client waits for a quorum.",
+        "S3 learns of term 1 from S2, then runs in term 2 and wins S2's vote; S1 \(unheard)",
+        "S3 appends write B to its own log, and the client waits for a quorum.",
+        "S1 learns of term 2 from S2, steps down, then runs in term 3 and wins S2's vote; S3 "
+          + unheard,
+        "S1 copies write A to S2, \(withheld) (3) is on a quorum.",
+        "S3 learns of term 3 from S2, steps down, then runs in term 4 and wins S2's vote; S1 "
+          + unheard,
+        "S3 replaces S2's uncommitted write A with write B, \(withheld) (4) is on a quorum.",
+      ])
   }
 
   @Test(arguments: Puzzle.allCases)
-  func `no part of a solution is called a dead end`(puzzle: Puzzle) async {
-    let played: [PlayedMove] = await puzzle.play(puzzle.moves(of: Solution04.State.self))
-    for move in played.dropLast() where !move.commits.isEmpty {
-      let progress: String = await puzzle.progress(after: Array(played.prefix(move.number)))
-      #expect(progress == "Entry 1 is committed, but not safe yet. Keep going.")
+  func `no part of a solution is called safe`(puzzle: Puzzle) async {
+    let moves: [PuzzleMove] = puzzle.moves(of: Solution04.State.self)
+    for count in 1..<moves.count {
+      let game: PuzzleGame = await PuzzleGame(puzzle, moves: Array(moves.prefix(count)))
+      guard game.played.last?.commits.isEmpty == false else { continue }
+      #expect(
+        await game.progress() == "Entry 1 is committed, but you can still get it overwritten.")
     }
   }
 
   @Test func `a commit is safe once the only server without it can't win`() async {
+    func canOverwrite(_ puzzle: Puzzle, _ moves: [PuzzleMove]) async -> Bool {
+      await PuzzleGame(puzzle, moves: moves).canOverwrite()
+    }
     let commit: [PuzzleMove] = Self.start + [.replicate(from: 1, to: 2)]
-    #expect(await Puzzle.anyLog.canOverwrite(after: commit))
-    #expect(await !Puzzle.anyLog.canOverwrite(after: commit + [.replicate(from: 1, to: 3)]))
-    #expect(await !Puzzle.longerLog.canOverwrite(after: commit))
-    #expect(await !Puzzle.oldTerm.canOverwrite(after: commit))
+    #expect(await canOverwrite(.anyLog, commit))
+    #expect(await !canOverwrite(.anyLog, commit + [.replicate(from: 1, to: 3)]))
+    #expect(await !canOverwrite(.longerLog, commit))
+    #expect(await !canOverwrite(.oldTerm, commit))
     // S3 still believes that it's the leader, so its log can grow.
     let withStaleLeader: [PuzzleMove] = [.elect(3, asking: 2)] + commit
-    #expect(await Puzzle.longerLog.canOverwrite(after: withStaleLeader))
-    #expect(await !Puzzle.oldTerm.canOverwrite(after: withStaleLeader))
+    #expect(await canOverwrite(.longerLog, withStaleLeader))
+    #expect(await !canOverwrite(.oldTerm, withStaleLeader))
+  }
+
+  @Test(arguments: Puzzle.allCases)
+  func `a safe entry is no dead end`(puzzle: Puzzle) async {
+    let safe: [PuzzleMove] = [
+      .elect(2, asking: 1), .write(to: 2), .replicate(from: 2, to: 1), .replicate(from: 2, to: 3),
+    ]
+    #expect(
+      await PuzzleGame(puzzle, moves: safe).progress()
+        == "Entry 1 is committed and safe. Aim for a later one, or undo some moves.")
+    #expect(await PuzzleGame(puzzle, moves: safe + puzzle.moves(of: Solution04.State.self)).isWon)
+  }
+
+  /// Returns won games, each made by adding random moves among the solution's.
+  private func wanderingWins(of puzzle: Puzzle, attempts: UInt64) async -> [PuzzleGame] {
+    var wins: [PuzzleGame] = []
+    for seed in 0..<attempts {
+      var rng = SeededGenerator(seed: seed)
+      var moves: [PuzzleMove] = puzzle.moves(of: Solution04.State.self)
+      for extra in PuzzleMove.all.shuffled(using: &rng).prefix(Int(seed % 6)) {
+        moves.insert(extra, at: Int.random(in: moves.indices, using: &rng))
+      }
+      let game: PuzzleGame = await PuzzleGame(puzzle, moves: moves)
+      if game.isWon { wins.append(game) }
+    }
+    return wins
+  }
+
+  @Test(arguments: Puzzle.allCases)
+  func `however a puzzle is won, its own rule is what saves correct servers`(puzzle: Puzzle) async {
+    let wins: [PuzzleGame] = await wanderingWins(of: puzzle, attempts: 600)
+    #expect(wins.count > 150)
+    let expected: String = puzzle == .oldTerm ? "They overwrite that" : "They stop this"
+    for game in wins {
+      let correct: PuzzleGame = await PuzzleGame(nil, moves: game.moves)
+      let verdict = PuzzleReplay(of: game, played: correct.played).verdict(on: "They")
+      guard case .safe(let sentence) = verdict, sentence.hasPrefix(expected) else {
+        Issue.record("\(verdict) after \(game.moves.map(\.label))")
+        return
+      }
+      #expect(await PuzzleGame(puzzle, moves: game.moves.dropLast()).canOverwrite())
+      #expect(!game.played.map(game.narration).contains(""))
+    }
   }
 
   @Test func `moves after the loss are ignored`() async {
     let moves: [PuzzleMove] = Solution04.State.anyLogPuzzle()
-    #expect(await Puzzle.anyLog.play(moves + moves).count == moves.count)
+    #expect(await PuzzleGame(.anyLog, moves: moves + moves).moves == moves)
   }
 
   @Test func `moves that can't be played are rejected`() {
@@ -174,34 +242,43 @@ import Testing
     try Puzzle.allCases.map { puzzle in
       try Simulation(schedule: .inOrder).run { simulation in
         let moves: [PuzzleMove] = puzzle.moves(of: Solution04.State.self)
-        return await ReplicationChecks<VariantNode<Variant>>.playOnOwnServers(moves, in: simulation)
-          .comparison(with: await puzzle.play(moves))
+        let own: [PlayedMove] = await ReplicationChecks<VariantNode<Variant>>.playOnOwnServers(
+          moves, in: simulation)
+        return PuzzleReplay(of: await PuzzleGame(puzzle, moves: moves), played: own)
+          .verdict(on: "They")
       }
     }
   }
 
-  private let refusals: [PuzzleReport.OwnServers] = [
-    .refused(move: 4, reason: "S2 rejects S3, whose log is behind"),
-    .refused(move: 7, reason: "S2 rejects S1, whose log is behind"),
-    .refused(move: 6, reason: "S1 doesn't commit an old term's entry"),
+  private let rescues: [PuzzleReport.OwnServers] = [
+    .safe("They stop this at move 4: S2 rejects S3, whose log is empty."),
+    .safe("They stop this at move 7: S2 rejects S1, whose log is longer but ends in a lower term."),
+    .safe(
+      "They overwrite that entry too, but they didn't commit it at move 6, so its client was never "
+        + "told “done”."),
   ]
 
-  @Test func `correct designs refuse the move that needs the missing rule`() throws {
-    #expect(try outcomes(on: StandardModel.self) == refusals)
-    #expect(try outcomes(on: UsesLeaderStickiness.self) == refusals)
-    #expect(try outcomes(on: SendsOneEntry.self) == refusals)
-    #expect(try outcomes(on: SendsFromTheFirstEntry.self) == refusals)
-    #expect(try outcomes(on: BacksUpByHalf.self) == refusals)
-    #expect(try outcomes(on: AppliesLater.self) == refusals)
+  @Test func `correct designs are saved by the missing rule`() throws {
+    #expect(try outcomes(on: StandardModel.self) == rescues)
+    #expect(try outcomes(on: UsesLeaderStickiness.self) == rescues)
+    #expect(try outcomes(on: SendsOneEntry.self) == rescues)
+    #expect(try outcomes(on: SendsFromTheFirstEntry.self) == rescues)
+    #expect(try outcomes(on: BacksUpByHalf.self) == rescues)
+    #expect(try outcomes(on: AppliesLater.self) == rescues)
   }
 
-  @Test func `a no-op commits the old entry safely, so the last election is refused`() throws {
-    let election = PuzzleReport.OwnServers.refused(
-      move: 7, reason: "S2 rejects S3, whose log is behind")
-    #expect(try outcomes(on: AppendsNoOpWhenElected.self) == refusals.dropLast() + [election])
+  @Test func `a no-op commits the old entry safely, so the last election is lost`() throws {
+    let outcomes: [PuzzleReport.OwnServers] = try outcomes(on: AppendsNoOpWhenElected.self)
+    #expect(!outcomes.contains { $0.revealsBug })
+    #expect(
+      outcomes.last
+        == .safe(
+          "They stop this at move 7: S2 rejects S3, whose log ends in a lower term, counting the "
+            + "leaders' no-ops."))
   }
 
   @Test func `servers that have the puzzle's flaw lose the entry too`() throws {
-    #expect(try outcomes(on: CommitsOldTerms.self) == refusals.dropLast() + [.lostEntry(move: 8)])
+    let loss = PuzzleReport.OwnServers.faulty("They lose a committed entry too, at move 8.")
+    #expect(try outcomes(on: CommitsOldTerms.self) == rescues.dropLast() + [loss])
   }
 }

@@ -24,7 +24,7 @@ struct LivePageDriver {
         if (condition()) return note("saw " + what);
         await pause();
       }
-      note("error: did not see " + what + ": " + byId("status").textContent + byId("result").textContent);
+      note("error: did not see " + what + ": " + document.body.innerText);
     }
     const serversWithRole = (role) => [...document.querySelectorAll("#ring g." + role)]
       .map((group) => Number(group.getAttribute("aria-label").slice(1, 2)));

@@ -60,7 +60,7 @@ import Testing
     return String(rest.prefix { $0 != "\"" })
   }
 
-  @Test(arguments: [LivePageMode.cluster, .simulation])
+  @Test(arguments: [LivePageMode.cluster, .simulation, .puzzles])
   func `the page runs only its own script and can't be framed`(
     _ mode: LivePageMode
   ) async throws {

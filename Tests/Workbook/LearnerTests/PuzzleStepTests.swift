@@ -150,18 +150,86 @@ import Testing
     #expect(workbook.output.text.contains("Edit the moves in longerLogPuzzle()"))
   }
 
-  @Test func `a panel shows the last move once every puzzle is solved`() async throws {
+  @Test func `a whole chapter's report gives the solved step one line`() async throws {
     try write([:])
     let panel: String = panel(of: try await grade())
-    #expect(panel.split(separator: "\n").count < 13, "\(panel)")
-    for text in ["8  replicate S3 to S2", "Your servers refuse move 6", "workbook finale"] {
-      #expect(panel.contains(text), "\(panel)")
+    #expect(panel.contains("  ✓ 4.1 to 4.12\n") && panel.contains("workbook finale"), "\(panel)")
+    #expect(!panel.contains("Puzzle"), "\(panel)")
+  }
+
+  @Test func `the step ends with what correct servers do, and why each rule exists`() async throws {
+    try write([:])
+    #expect(await workbook.run("check 4.12", in: context) == 0)
+    let output: String = workbook.output.text.collapsingWhitespace
+    #expect(output.ranges(of: "Why the rule exists: ").count == 3)
+    #expect(
+      output.contains(
+        "had committed. Your servers overwrite that entry too, but they didn't commit it at move 6, "
+          + "so its client was never told “done”. Why the rule exists: The commit rule doesn't"))
+  }
+
+  @Test(arguments: [
+    ("return []", ["  ○ 4.12 Breaking Raft: 2 of 3 puzzles solved"]),
+    (
+      "[.write(to: 1)]",
+      [
+        "  ✗ 4.12 Breaking Raft: 2 of 3 puzzles solved",
+        "         Run `swift run workbook check 4.12` to see the moves.",
+      ]
+    ),
+  ])
+  func `unfinished puzzles leave an earlier step next, and show on the board`(
+    moves: String, rows: [String]
+  ) async throws {
+    try write(["advanceCommitIndex": #"todo("4.6 The commit rule")"#, "oldTermPuzzle": moves])
+    let result: ChapterResult = try await GradingPipeline(context).grade(chapter)
+    #expect(NextStep(in: result)?.id == "4.6")
+    let lines: [String] = ChapterScoreboard(chapter: chapter, result: result, style: .plain).lines
+    #expect(lines.suffix(rows.count) == rows)
+
+    let board = WorkshopScoreboard(
+      learners: [LearnerProgress(name: "ada", results: [(chapter, result)])], style: .plain)
+    #expect(board.table.contains("  4.12: 2 of 3 puzzles solved"))
+    let projected: [String] = board.projectorView(of: [chapter])
+    #expect(projected[1].hasSuffix("2"))
+    #expect(projected.last == "2 means 2 of 3 puzzles solved.")
+  }
+
+  @Test func `a misspelled function isn't taken for a puzzle without moves`() async throws {
+    try workbook.write(
+      solution.text.replacing("func oldTermPuzzle", with: "func oldTermPuzle"),
+      to: chapter.statePath)
+    let result: ChapterResult = try await grade()
+    #expect(result.stepResults.map(\.status) == [.failed])
+    #expect(screen(of: result).contains("oldTermPuzzle() is missing"))
+  }
+
+  @Test func `a hint is only for the puzzle in hand`() async throws {
+    let hints: URL = TestWorkbook.repositoryRoot.appending(path: chapter.hintsPath)
+    try workbook.write(String(contentsOf: hints, encoding: .utf8), to: chapter.hintsPath)
+    func nextHint() async -> String {
+      let start: Int = workbook.output.text.count
+      #expect(await workbook.run("hint 4.12", in: context) == 0)
+      return String(workbook.output.text.dropFirst(start))
     }
+    try write(["anyLogPuzzle": "[.write(to: 1)]", "longerLogPuzzle": "[]", "oldTermPuzzle": "[]"])
+    #expect(await nextHint().hasPrefix("4.12 Breaking Raft, puzzle 1: hint 1 of 3"))
+    let second: String = await nextHint()
+    #expect(second.hasPrefix("4.12 Breaking Raft, puzzle 1: hint 2 of 3"))
+    #expect(!second.contains("longer") && !second.contains("term"))
+
+    try write(["longerLogPuzzle": "[]", "oldTermPuzzle": "[]"])
+    let next: String = await nextHint()
+    #expect(next.hasPrefix("4.12 Breaking Raft, puzzle 2: hint 1 of 3") && next.contains("longer"))
   }
 
   @Test(arguments: [
     (#"todo("4.4 The consistency check")"#, "can't play yet: step 4.4 is unfinished."),
     ("fatalError()", "crashed, hung, or reached a `todo`."),
+    (
+      "AppendEntries.Reply(term: currentTerm, success: true)",
+      "go wrong at move 6: S2 doesn't get S1's entries."
+    ),
   ])
   func `the verdict doesn't depend on the learner's servers`(body: String, outcome: String)
     async throws
@@ -170,6 +238,19 @@ import Testing
     let result: ChapterResult = try await grade()
     #expect(result.stepResults.map(\.status) == [.passed])
     #expect(screen(of: result).contains("\n    Your servers \(outcome)\n"))
+  }
+
+  @Test(arguments: [
+    ("isUpToDate", "false", "move 1: S1 doesn't win, though its log is up to date."),
+    ("propose", ".refused(leader: nil)", "move 2: S1 doesn't append the write."),
+    ("advanceCommitIndex", "return", "move 3: S1 doesn't commit its own entry, though a quorum"),
+  ])
+  func `broken servers get no credit`(function: String, body: String, fault: String) async throws {
+    try write([function: body])
+    #expect(await workbook.run("check 4.12", in: context) == 0)
+    let output: String = workbook.output.text.collapsingWhitespace
+    #expect(output.contains("Puzzle 1 is solved. Your servers go wrong at \(fault)"), "\(output)")
+    #expect(output.contains("Note: your own servers fail on these moves."))
   }
 
   @Test func `servers that lose an entry are sent to the chapter's check, but only once`()
@@ -194,6 +275,11 @@ import Testing
     let result: ChapterResult = try await grade()
     #expect(result.stepResults.map(\.status) == [.todo])
     #expect(screen(of: result).contains("`swift run workbook reset 4.12`"))
+    var style = TextStyle(width: 200, usesColor: false)
+    style.code = .learner(folder: "ada")
+    let advice: [String] = ChapterScoreboard(chapter: chapter, result: result, style: style)
+      .nextSteps
+    #expect(advice.joined().contains("the learner can run `swift run workbook reset 4.12`"))
 
     #expect(await workbook.run("reset 4.12", in: context) == 0)
     let new: String = try workbook.read(chapter.statePath)

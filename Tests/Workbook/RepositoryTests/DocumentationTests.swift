@@ -88,7 +88,11 @@ import Testing
     for chapter in Curriculum.chapters {
       let document = try Page(chapter.hintsPath).text
       let headings = document.split(separator: "\n").filter { $0.hasPrefix("## ") }
-      #expect(headings.map { String($0.dropFirst(3)) } == chapter.steps.map(\.heading))
+      let expected: [String] = chapter.steps.flatMap { step in
+        let laterPuzzles: [Int] = step.isPuzzle ? Array(2...step.functions.count) : []
+        return [step.heading] + laterPuzzles.map { "\(step.heading), puzzle \($0)" }
+      }
+      #expect(headings.map { String($0.dropFirst(3)) } == expected)
       for section in document.components(separatedBy: "\n## ").dropFirst() {
         #expect(
           section.split(separator: "\n").filter { $0.hasPrefix("### ") }

@@ -170,14 +170,7 @@ struct WatchLayout {
     -> [String]?
   {
     guard let solved = scoreboard.solvedPuzzles else { return nil }
-    var ending: [String] = scoreboard.nextSteps
-    if !scoreboard.isSingleStep {
-      let essentials: [String] = ResultFormatter.essentials(of: solved, style: style)
-      // The shortest advice has no command, and the first command is the way on.
-      ending =
-        scoreboard.shorterDoneAdvice.dropLast().first { fits(essentials + $0) }
-        ?? scoreboard.minimalDoneAdvice
-    }
+    let ending: [String] = scoreboard.nextSteps
     let lines: [String] = shortened(solved) { fits($0 + ending) } + ending
     return fits(lines) ? lines : nil
   }

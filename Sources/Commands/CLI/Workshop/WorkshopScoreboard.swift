@@ -57,6 +57,11 @@ struct LearnerProgress: Sendable {
 }
 
 extension ChapterResult {
+  /// The step's result if some of its puzzles are solved, but not all.
+  fileprivate var partlySolved: StepResult? {
+    stepResults.first { $0.status != .passed && ($0.puzzleReport?.solvedCount ?? 0) > 0 }
+  }
+
   fileprivate var isSent: Bool { if case .problem(.notSent) = self { false } else { true } }
   fileprivate var isAmbiguous: Bool { if case .problem(.ambiguous) = self { true } else { false } }
 }
@@ -100,8 +105,14 @@ struct WorkshopScoreboard {
           notes += style.wrapped("! \(notice)", indent: 2, hanging: 4)
         }
         return [style.bold(row(name, counts, width))] + problems(of: learner, named: fullName)
-          + notes + [""]
+          + puzzleScores(of: learner) + notes + [""]
       }
+  }
+
+  private func puzzleScores(of learner: LearnerProgress) -> [String] {
+    learner.results.compactMap(\.result.partlySolved).compactMap { result in
+      result.puzzleReport.map { "  \(result.step.number): \($0.score)" }
+    }
   }
 
   private func style(for learner: LearnerProgress) -> TextStyle {
@@ -121,7 +132,7 @@ struct WorkshopScoreboard {
     guard case .graded(let stepResults) = result else { return result.isSent ? "build error" : "–" }
     let required = stepResults.filter { !$0.step.isOptional }
     let passed = required.count { $0.status == .passed }
-    let isUntouched = stepResults.allSatisfy { $0.status == .todo }
+    let isUntouched = stepResults.allSatisfy(\.isUntouched)
     return isUntouched ? "–" : "\(passed) of \(required.count)"
   }
 
@@ -195,6 +206,11 @@ struct WorkshopScoreboard {
     for (name, learner) in zip(names, learners) {
       notices += learner.notices(for: chapters, shortName: name)
     }
+    let results: [ChapterResult] = learners.flatMap(\.results)
+      .filter { chapters.contains($0.chapter) }.map(\.result)
+    if let report = results.compactMap(\.partlySolved?.puzzleReport).first {
+      notices.append("\(report.solvedCount) means \(report.score).")
+    }
     if let suppliedFiles { notices.append(suppliedFiles.escapingControlCharacters) }
     if !skipped.isEmpty {
       let list: String = LearnerWork.names(for: skipped).joined(conjunction: "and")
@@ -229,7 +245,12 @@ struct WorkshopScoreboard {
   private func marks(for learner: LearnerProgress, chapter: Chapter) -> String {
     let result = learner.results.first { $0.chapter == chapter }?.result
     return chapter.steps.map { step in
-      switch result {
+      if let partial = result?.partlySolved, partial.step == step,
+        let count = partial.puzzleReport?.solvedCount
+      {
+        return style.success("\(count)")
+      }
+      return switch result {
       case nil, .problem(.ambiguous): mark(nil, of: step)
       case .problem(.notSent): mark(.todo, of: step)
       case .problem: "?"

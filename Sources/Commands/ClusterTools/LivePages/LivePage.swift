@@ -5,7 +5,7 @@ public import Platform
 internal import Server
 internal import Synchronization
 
-/// A local web server for the dashboard, which shows and controls a running cluster.
+/// A local web server for the dashboard, which shows and controls a cluster or a puzzle.
 ///
 /// The server listens only on loopback, but any website open in a local browser can still reach it.
 /// The server therefore checks the `Host` and `Origin` headers, and commands require a token that
@@ -15,6 +15,8 @@ public final class LivePage: @unchecked Sendable {
   public struct CommandResult: Sendable {
     let succeeded: Bool
     let lines: [String]
+    /// What to draw, for a page that keeps its own state.
+    var view: JSON?
 
     public init(succeeded: Bool, lines: [String]) {
       self.succeeded = succeeded
@@ -187,7 +189,7 @@ extension LivePage {
   {
     guard request.headers["x-workbook-token"] == token else {
       throw .error(
-        .forbidden, "The token is missing, or belongs to an earlier cluster. Reload the page.")
+        .forbidden, "The token is missing, or belongs to an earlier run. Reload the page.")
     }
     let fields = try? JSONDecoder().decode([String: String].self, from: Data(request.body))
     guard let line = fields?["line"] else {
@@ -196,7 +198,9 @@ extension LivePage {
     Task { [commandHandler, loop] in
       let result = await commandHandler(line)
       let lines = JSON.array(result.lines.map(JSON.string))
-      let body = JSON.object([("ok", .bool(result.succeeded)), ("said", lines)])
+      var members: [(String, JSON)] = [("ok", .bool(result.succeeded)), ("said", lines)]
+      if let view = result.view { members.append(("view", view)) }
+      let body = JSON.object(members)
       loop.execute { respond(HTTPResponse(.ok, body)) }
     }
   }

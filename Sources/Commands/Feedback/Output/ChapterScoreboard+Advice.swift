@@ -31,6 +31,12 @@ extension ChapterScoreboard {
       return advice
     }
     let step: Step = stepResult.step
+    if let index = stepResult.puzzleReport?.currentIndex {
+      let play = Suggestion("check \(step.number)", "play your moves")
+      return style.advice(
+        "Next: solve puzzle \(index + 1) of \(step.heading).", workingOn: step.id,
+        commands: [play, hint(for: step.id)])
+    }
     let next: StepID = stepResult.nextStepID
     let check = Suggestion(checkCommand(for: step.id), "check your fix")
     let found: String =
@@ -74,12 +80,7 @@ extension ChapterScoreboard {
       if let other {
         commands.append(Suggestion("check \(other.step.number)", "see the next failure in full"))
       }
-      var task: String = "fix \(step.heading)"
-      if let index = stepResult.puzzleReport?.currentIndex {
-        task = "solve puzzle \(index + 1) of \(step.heading)"
-        commands[0] = Suggestion(check.command, "play your moves")
-      }
-      return style.advice("Next: \(task).", workingOn: next, commands: commands)
+      return style.advice("Next: fix \(step.heading).", workingOn: next, commands: commands)
     }
   }
 
@@ -98,13 +99,7 @@ extension ChapterScoreboard {
           + "at a `todo`. If there's nothing left to write there, delete that call.",
         workingOn: unfinished.id, commands: commands)
     }
-    if step.isPuzzle, stepResult.position == nil {
-      let reset = Suggestion("reset \(step.number)", "add them, and keep your code", running: .own)
-      let text: String =
-        "Next: \(heading), whose functions aren't in \(style.path(chapter.statePath)) yet."
-      return style.wrapped(
-        style.text(text, suggesting: style.isSomeoneElses ? nil : reset), indent: 0)
-    }
+    if step.isPuzzle, stepResult.position == nil { return advice(toAddFunctionsOf: step) }
     if step.isOptional, stepResult.position == nil, let name = step.functions.first {
       return style.advice(
         "Next: implement \(heading) in \(style.path(chapter.statePath)), which doesn't declare "
@@ -115,6 +110,19 @@ extension ChapterScoreboard {
     return style.advice(
       "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
       workingOn: unfinished.id, commands: commands)
+  }
+
+  private func advice(toAddFunctionsOf step: Step) -> [String] {
+    let reset = Suggestion("reset \(step.number)", "add them, and keep your code", running: .own)
+    let text: String =
+      "Next: \(step.heading), whose functions aren't in \(style.path(chapter.statePath)) yet."
+    guard style.isSomeoneElses else {
+      return style.wrapped(style.text(text, suggesting: reset), indent: 0)
+    }
+    let remedy: String =
+      "To add them, the learner can run `\(TextStyle.plain.line(reset.command))` in their own "
+      + "workbook, once it's up to date."
+    return style.wrapped("\(text) \(remedy)", indent: 0)
   }
 
   private func checkCommand(for step: StepID) -> WorkbookCommand {

@@ -17,11 +17,6 @@ extension ChapterScoreboard {
 
   package var doneSentence: String { "Chapter \(chapter.number) is done." }
 
-  /// Only what comes next, for a screen that needs its room for something else.
-  package var minimalDoneAdvice: [String] {
-    style.advice(openingSentences, commands: Array(rankedCommands.prefix(1)))
-  }
-
   private var openingSentences: String {
     chapter.closingSentence.map { "\(doneSentence) \($0)" } ?? doneSentence
   }

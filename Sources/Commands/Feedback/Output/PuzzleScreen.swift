@@ -1,7 +1,7 @@
 package import Grading
 internal import Platform
 
-/// Shows a step's puzzles: one of them move by move, and a line for each of the others.
+/// Shows a step's puzzles: one of them move by move, and a summary of each of the others.
 package struct PuzzleScreen {
   /// What to include.
   private struct Extent {
@@ -9,6 +9,8 @@ package struct PuzzleScreen {
     var hasOtherPuzzles: Bool = true
     var firstRemark: Int = 0
     var firstRow: Int = 0
+    var hasTable: Bool = true
+    var hasLesson: Bool = true
   }
 
   private static let indent: Int = 4
@@ -45,7 +47,7 @@ package struct PuzzleScreen {
         firstRow: max(0, rows.count - Self.essentialRowCount)))
   }
 
-  /// Returns the longest version that fits, or else the shortest, which has only the last move.
+  /// Returns the longest version that fits, or else the shortest, which has only how the moves end.
   package func lines(fitting fits: ([String]) -> Bool) -> [String] {
     var extent = Extent()
     while !fits(lines(extent)) {
@@ -57,6 +59,11 @@ package struct PuzzleScreen {
         extent.firstRemark += 1
       } else if extent.firstRow < rows.count - 1 {
         extent.firstRow += 1
+      } else if extent.hasTable, report.puzzles[shown].isSolved {
+        // Once a puzzle is solved, its lesson matters more than its moves.
+        extent.hasTable = false
+      } else if extent.hasLesson {
+        extent.hasLesson = false
       } else {
         break
       }
@@ -71,23 +78,32 @@ package struct PuzzleScreen {
       lines += report.puzzles.indices.filter { $0 != shown }.flatMap(summary)
     }
     lines += wrapped("Puzzle \(shown + 1): \(puzzle.flaw)")
-    if !rows.isEmpty {
+    if !rows.isEmpty, extent.hasTable {
       lines += PuzzleTable(rows, style: style)
         .lines(firstRow: extent.firstRow, firstRemark: extent.firstRemark)
       if extent.hasLegend { lines += wrapped(PuzzleTable.legend).map(style.dim) }
     }
     if puzzle.isSolved {
       lines += marked("Solved. \(puzzle.progress)") + wrapped(puzzle.ownServers.description)
+      if extent.hasLesson { lines += lesson(of: puzzle) }
     } else {
       lines += wrapped(puzzle.progress)
     }
     return lines + directions
   }
 
-  /// Returns a line about a puzzle whose moves aren't shown, or none if it has no moves.
+  private func lesson(of puzzle: PuzzleReport.Puzzle) -> [String] {
+    wrapped("Why the rule exists: \(puzzle.lesson)")
+  }
+
+  /// Describes a puzzle whose moves aren't shown, unless it has none.
   private func summary(ofPuzzle index: Int) -> [String] {
     let puzzle: PuzzleReport.Puzzle = report.puzzles[index]
-    if puzzle.isSolved { return marked("Puzzle \(index + 1). \(puzzle.ownServers)") }
+    if puzzle.isSolved {
+      // Moves can be pasted in all at once, so that a puzzle is never the one that's shown.
+      return marked("Puzzle \(index + 1) is solved. \(puzzle.ownServers)")
+        + (report.currentIndex == nil ? lesson(of: puzzle) : [])
+    }
     guard !puzzle.rows.isEmpty else { return [] }
     let check = Suggestion("check \(puzzle.ruleID)", "see it")
     return wrapped(style.text("Puzzle \(index + 1) is unsolved.", suggesting: check))
@@ -118,9 +134,7 @@ package struct PuzzleScreen {
 extension PuzzleReport.OwnServers: CustomStringConvertible {
   package var description: String {
     switch self {
-    case .refused(let move, let reason): "Your servers refuse move \(move): \(reason)."
-    case .lostNothing: "Your servers take another course, and lose nothing."
-    case .lostEntry(let move): "Your servers lose a committed entry too, at move \(move)."
+    case .safe(let sentence), .faulty(let sentence): sentence
     case .interrupted: "Your servers crashed, hung, or reached a `todo`."
     case .unfinished(let step): "Your servers can't play yet: step \(step) is unfinished."
     }

@@ -7,7 +7,8 @@ internal import Tracing
 /// Formats step results for the terminal and for test output.
 extension ResultFormatter {
   package static func unimplementedNote(_ result: StepResult) -> String {
-    result.blockedDescription ?? (result.step.isOptional ? "optional, " : "")
+    if let report = result.puzzleReport { return report.score }
+    return result.blockedDescription ?? (result.step.isOptional ? "optional, " : "")
       + "not implemented yet"
   }
 
@@ -78,12 +79,12 @@ extension ResultFormatter {
       let coverage = coverageNote(for: result, style: style).map { style.dim(", \($0)") } ?? ""
       return "  \(style.success("✓")) \(heading)\(coverage)"
     case .todo:
-      let position = result.position.map { " (\(style.location($0)))" } ?? ""
+      var position = result.position.map { " (\(style.location($0)))" } ?? ""
+      if result.puzzleReport != nil { position = "" }
       return "  \(style.dim("○")) \(heading): \(unimplementedNote(result))\(position)"
     case .failed, .crashed, .timeout:
       let line: String = "  \(style.failure("✗")) \(style.bold(heading))"
-      guard let puzzles = result.puzzleReport?.puzzles else { return line }
-      return "\(line): \(puzzles.count(where: \.isSolved)) of \(puzzles.count) puzzles solved"
+      return result.puzzleReport.map { "\(line): \($0.score)" } ?? line
     }
   }
 

@@ -73,13 +73,16 @@ package enum NextStep: Equatable, Sendable {
       self = .repair(problem)
       return
     }
-    let failures: [StepResult] = result.stepResults.filter(\.isFailure)
+    let unwritten: [StepResult] = result.stepResults.filter {
+      $0.status == .todo && (isSelection || !$0.step.isOptional)
+    }
+    // The puzzles are played early, but no other step needs them, so an unsolved one can wait.
+    let failures: [StepResult] = result.stepResults.filter {
+      $0.isFailure && (!$0.step.isPuzzle || unwritten.isEmpty)
+    }
     if let failure = failures.first(where: { !$0.step.isOptional }) ?? failures.first {
       self = .fix(failure)
       return
-    }
-    let unwritten: [StepResult] = result.stepResults.filter {
-      $0.status == .todo && (isSelection || !$0.step.isOptional)
     }
     // A step that already calls a later step's code only has to wait for it, so the unwritten steps
     // in between come first.

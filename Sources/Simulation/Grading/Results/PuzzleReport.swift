@@ -6,6 +6,8 @@ package struct PuzzleReport: Hashable, Codable, Sendable {
     package let call: String
     /// A sentence about the rule that the servers lack.
     package let flaw: String
+    /// Why that rule exists.
+    package let lesson: String
     package let rows: [Row]
     /// A sentence about how far the moves got.
     package let progress: String
@@ -14,11 +16,13 @@ package struct PuzzleReport: Hashable, Codable, Sendable {
     package var ownServers: OwnServers = .interrupted
 
     package init(
-      ruleID: String, call: String, flaw: String, rows: [Row], progress: String, isSolved: Bool
+      ruleID: String, call: String, flaw: String, lesson: String, rows: [Row], progress: String,
+      isSolved: Bool
     ) {
       self.ruleID = ruleID
       self.call = call
       self.flaw = flaw
+      self.lesson = lesson
       self.rows = rows
       self.progress = progress
       self.isSolved = isSolved
@@ -58,19 +62,18 @@ package struct PuzzleReport: Hashable, Codable, Sendable {
 
   /// What the same moves did on the learner's own servers.
   package enum OwnServers: Hashable, Codable, Sendable {
-    /// They lost nothing, and this is the first move at which one of Raft's rules stopped them.
-    case refused(move: Int, reason: String)
-    /// They lost nothing, because their logs and elections went differently.
-    case lostNothing
-    case lostEntry(move: Int)
+    /// They did only what Raft allows. The sentence says what saved them.
+    case safe(String)
+    /// The sentence says where they went wrong.
+    case faulty(String)
     /// They crashed, hung, or reached a `todo`.
     case interrupted
     case unfinished(step: String)
 
     var revealsBug: Bool {
       switch self {
-      case .lostEntry, .interrupted: true
-      case .refused, .lostNothing, .unfinished: false
+      case .faulty, .interrupted: true
+      case .safe, .unfinished: false
       }
     }
   }
@@ -83,6 +86,11 @@ package struct PuzzleReport: Hashable, Codable, Sendable {
 
   /// The index of the puzzle to work on, or nil if they're all solved.
   package var currentIndex: Int? { puzzles.firstIndex { $0.ruleID == currentRuleID } }
+
+  package var solvedCount: Int { puzzles.count(where: \.isSolved) }
+
+  /// Such as "2 of 3 puzzles solved".
+  package var score: String { "\(solvedCount) of \(puzzles.count) puzzles solved" }
 
   /// Whether the puzzle to work on has any moves.
   package var isCurrentStarted: Bool { currentIndex.map { !puzzles[$0].rows.isEmpty } ?? false }

@@ -91,6 +91,9 @@ public struct StepResult: Hashable, Sendable {
   /// Whether the step is implemented but doesn't pass.
   package var isFailure: Bool { status != .passed && status != .todo }
 
+  /// Whether the step shows none of the learner's work, not even a solved puzzle.
+  package var isUntouched: Bool { status == .todo && puzzleReport == nil }
+
   /// Whether a limit had to stop the code, which takes seconds in every step that runs it.
   package var hasHung: Bool { status == .timeout && location?.isSlowToRerun == true }
 

@@ -4,7 +4,7 @@ internal import Platform
 /// Plays a step's puzzles again, to show them move by move.
 ///
 /// That takes a process of its own, because it also runs the learner's servers. Whatever they do
-/// there, the step keeps its verdict.
+/// there, only the moves decide the verdict.
 extension StepLauncher {
   func addPuzzleReport(to result: inout StepResult, of chapter: Chapter, target: GradingTarget)
     async throws
@@ -16,6 +16,14 @@ extension StepLauncher {
       // Any other rule, such as one about randomness, is reported in the usual way.
       guard report.puzzles.contains(where: { $0.ruleID == rule.id }) else { return }
       report.currentRuleID = rule.id
+    }
+    if let current = report.currentIndex, !report.isCurrentStarted,
+      locator(for: chapter, target: target).declaresStaticFunction(report.puzzles[current].call)
+    {
+      // A puzzle without moves is unwritten. One whose function is misspelled goes on failing.
+      result = StepResult(
+        step: result.step, status: .todo, position: result.position,
+        diagnosis: .unfinished(UnfinishedStep(result.step)), printedLines: result.printedLines)
     }
     let solved: [Int] = report.puzzles.indices.filter { report.puzzles[$0].isSolved }
     if !solved.isEmpty, target == .learner, let step = try await firstUnfinishedStep(of: chapter) {

@@ -1,6 +1,5 @@
 // Drawing, selection, and commands, shared by the cluster and simulation dashboards.
 
-const token = document.querySelector("meta[name=workbook-token]").content;
 const selected = new Set();
 
 function draw() {
@@ -60,15 +59,9 @@ function showResult(succeeded, text) {
 async function sendCommand(line, label = line) {
   byId("result").className = "";
   byId("result").textContent = "… " + label;
-  try {
-    const response = await fetch("/command", { method: "POST", body: JSON.stringify({ line }),
-      headers: { "Content-Type": "application/json", "X-Workbook-Token": token } });
-    const result = await response.json();
-    if (response.ok) showResult(result.ok, `${label}: ${result.said.join("\n")}`);
-    else showResult(false, result.error);
-  } catch {
-    showResult(false, "The workbook isn't responding. Check the terminal where you started it.");
-  }
+  const result = await postCommand(line);
+  if (result.error) showResult(false, result.error);
+  else showResult(result.ok, `${label}: ${result.said.join("\n")}`);
 }
 
 // Builds a command for the selected servers and passes it to `execute`.

@@ -1,5 +1,6 @@
 package import Contracts
 package import Raft
+package import RaftTesting
 
 /// The handlers that a puzzle's moves call, on either a model or a learner's server.
 package protocol PuzzleServer: Sendable {

@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Grading
+internal import Puzzles
 internal import Raft
 internal import RaftTesting
 internal import Simulator
@@ -29,10 +30,10 @@ extension ReplicationChecks {
         let moves: [PuzzleMove] = puzzle.moves(of: State.self)
         try puzzle.validate(moves)
         if moves.isEmpty, onlyIfStarted { return }
-        let played: [PlayedMove] = await puzzle.play(moves)
-        guard played.last?.loss == nil else { return }
+        let game: PuzzleGame = await PuzzleGame(puzzle, moves: moves)
+        guard !game.isWon else { return }
         throw puzzle.rule.violation(
-          await puzzle.progress(after: played), expected: "a committed entry is overwritten",
+          await game.progress(), expected: "a committed entry is overwritten",
           actual: "no committed entry is overwritten")
       }
       return nil
@@ -43,21 +44,25 @@ extension ReplicationChecks {
 extension ReplicationChecks: PuzzleProvider {
   static func playPuzzles(publish: (PuzzleReport) throws -> Void) throws {
     var report = PuzzleReport()
-    var games: [[PlayedMove]] = []
+    var games: [PuzzleGame] = []
     for puzzle in Puzzle.allCases {
-      let (played, description) = try simulate { _ in
+      let (game, progress) = try simulate { _ in
         let moves: [PuzzleMove] = puzzle.moves(of: State.self)
         try puzzle.validate(moves)
-        let played: [PlayedMove] = await puzzle.play(moves)
-        return (played, await puzzle.report(of: played))
+        let game: PuzzleGame = await PuzzleGame(puzzle, moves: moves)
+        return (game, await game.progress())
       }
-      games.append(played)
-      report.puzzles.append(description)
+      games.append(game)
+      report.puzzles.append(
+        PuzzleReport.Puzzle(
+          ruleID: puzzle.rule.id, call: puzzle.call, flaw: puzzle.flaw, lesson: puzzle.lesson,
+          rows: game.rows, progress: progress, isSolved: game.isWon))
     }
     try publish(report)
-    for (index, flawed) in games.enumerated() where report.puzzles[index].isSolved {
-      let own: [PlayedMove] = try simulate { await playOnOwnServers(flawed.map(\.move), in: $0) }
-      report.puzzles[index].ownServers = own.comparison(with: flawed)
+    for (index, game) in games.enumerated() where game.isWon {
+      let own: [PlayedMove] = try simulate { await playOnOwnServers(game.moves, in: $0) }
+      report.puzzles[index].ownServers =
+        PuzzleReplay(of: game, played: own).verdict(on: "Your servers")
       try publish(report)
     }
   }

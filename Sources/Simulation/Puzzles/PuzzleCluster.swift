@@ -1,5 +1,6 @@
 package import Contracts
 package import Raft
+package import RaftTesting
 
 /// Three servers that do nothing but what a puzzle's moves tell them to.
 package struct PuzzleCluster<Server: PuzzleServer>: Sendable {
@@ -9,6 +10,10 @@ package struct PuzzleCluster<Server: PuzzleServer>: Sendable {
   private var servers: [Server]
   private var commits: [PlayedMove.Commit] = []
   private var moveCount: Int = 0
+  /// The number of writes so far, including those that no leader accepted.
+  private var writeCount: Int = 0
+  /// The current move's requests.
+  private var exchanges: [PlayedMove.Exchange] = []
 
   /// - Parameter makeServer: Returns a new server, given its ID and its peers.
   package init(_ makeServer: (ServerID, [ServerID]) -> Server) {
@@ -32,6 +37,7 @@ package struct PuzzleCluster<Server: PuzzleServer>: Sendable {
   /// Plays a move whose server and peer are two different members of the cluster.
   package mutating func play(_ move: PuzzleMove) async -> PlayedMove {
     moveCount += 1
+    exchanges = []
     let before: [ServerID: ServerReport] = await reports()
     let outcome: PlayedMove.Outcome =
       switch move {
@@ -43,8 +49,8 @@ package struct PuzzleCluster<Server: PuzzleServer>: Sendable {
     let loss: PlayedMove.Loss? = findLoss(from: before, to: after)
     recordCommits(in: after)
     return PlayedMove(
-      number: moveCount, move: move, outcome: outcome, before: before, after: after,
-      commits: commits, loss: loss)
+      number: moveCount, move: move, outcome: outcome, exchanges: exchanges, before: before,
+      after: after, commits: commits, loss: loss)
   }
 
   // MARK: - Moves
@@ -59,13 +65,16 @@ package struct PuzzleCluster<Server: PuzzleServer>: Sendable {
     await self[voter].observe(request.term)
     let reply: RequestVote.Reply = await self[voter].receive(request)
     await self[candidate].receive(reply, from: voter, to: request)
+    exchanges.append(PlayedMove.Exchange(entries: nil, isAccepted: reply.voteGranted))
     return await isLeader(candidate) ? .won : .rejected
   }
 
   private mutating func write(to leader: ServerID) async -> PlayedMove.Outcome {
-    guard await isLeader(leader) else { return .notLeader }
-    await self[leader].propose(Command("put move \(moveCount)"))
-    return .appended
+    let write = PuzzleWrite(position: writeCount)
+    writeCount += 1
+    guard await isLeader(leader) else { return .refused(write) }
+    await self[leader].propose(write.command)
+    return .appended(write)
   }
 
   private mutating func replicate(from leader: ServerID, to peer: ServerID) async
@@ -77,6 +86,7 @@ package struct PuzzleCluster<Server: PuzzleServer>: Sendable {
       let request: AppendEntries = await self[leader].makeAppendEntries(for: peer)
       let reply: AppendEntries.Reply = await self[peer].receive(request)
       await self[leader].receive(reply, from: peer, to: request)
+      exchanges.append(PlayedMove.Exchange(entries: request.entries, isAccepted: reply.success))
       guard await isLeader(leader) else { return .steppedDown }
       if await [self[leader].report, self[peer].report] == before { break }
     }
