@@ -17,7 +17,8 @@ let hintCount = 0, typedKeys = "", lastRequest = Promise.resolve();
 
 /**
  * Changes a board's moves once the earlier requests are answered, so that quick clicks all count.
- * @type {(change: (moves: string[]) => string[], board?: number) => void}
+ * @param {(moves: string[]) => string[]} change
+ * @param {number} [board] The board to open, if it isn't the current one.
  */
 function changeMoves(change, board) {
   lastRequest = lastRequest.then(async () => {
@@ -25,13 +26,21 @@ function changeMoves(change, board) {
     const { view, said, error } = await postCommand(`${number}: ${change(saved.moves[number] ?? []).join("; ")}`);
     byId("error").hidden = !!view;
     if (!view) return setText(byId("error"), error ?? said.join(" "));
-    if (number !== saved.board) hintCount = 0;
-    saved.board = number;
-    saved.moves[number] = view.moves;
-    saved.solved[number] ||= !!view.comparison;
-    sessionStorage.setItem("puzzles", JSON.stringify(saved));
+    remember(number, view);
     drawView(view);
   });
+}
+
+/** @type {(board: number, view: PuzzleView) => void} */
+function remember(board, view) {
+  if (board !== saved.board) {
+    hintCount = 0;
+    scrollTo(0, 0);
+  }
+  saved.board = board;
+  saved.moves[board] = view.moves;
+  saved.solved[board] ||= !!view.comparison;
+  sessionStorage.setItem("puzzles", JSON.stringify(saved));
 }
 
 /** @type {(move: string) => void} */
