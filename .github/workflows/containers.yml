@@ -1,4 +1,4 @@
-# Plays the exercises in Chapters/Clusters.md with Docker and the official Swift images.
+# Plays the exercises in Chapters/Deployment.md with Docker and the official Swift images.
 name: Containers
 
 on:

@@ -21,7 +21,7 @@ struct BookCatalog {
   /// The guides that follow Setup in the sidebar.
   private static let guides: [String] = [
     "Summary", "Assumptions", "Testing", "Asyncio", "Debugging", "Tolerances", "Clusters",
-    "Updating", "Glossary",
+    "Redis", "Deployment", "Updating", "Glossary",
   ]
 
   let context: CommandContext

@@ -195,7 +195,7 @@ import Testing
     async throws
   {
     let page: String = try String(
-      contentsOf: URL.repositoryRoot.appending(path: "Chapters/Clusters.md"), encoding: .utf8)
+      contentsOf: URL.repositoryRoot.appending(path: "Chapters/Redis.md"), encoding: .utf8)
     let setup: Substring = try #require(page.firstMatch(of: #/(?s)```python\n(.*?)```/#)).1
     let cluster: TestCluster = try TestCluster.replication(3)
     let nodes: [NodeProcess] = cluster.ids.map { NodeProcess(cluster.arguments(for: $0)) }
