@@ -3,6 +3,9 @@ package import Grading
 internal import Platform
 
 /// The steps that `swift test` grades, which decide how it treats the unwritten ones.
+///
+/// An unwritten step doesn't fail a run that's about the workbook, once the learner has started. It
+/// fails one that's about its chapter unless it's optional, and always fails a narrower one.
 package struct SelectedSteps: Sendable {
   package static let allIDs: Set<StepID> = Set(Curriculum.chapters.flatMap(\.steps).map(\.id))
 
