@@ -4,7 +4,8 @@ package import Grading
 package struct LearnerPosition: Sendable {
   /// The started chapter that was saved last, or the first chapter if none is started.
   package let reported: ChapterState
-  /// The chapter to go on with, or nil if `reported` is unfinished or nothing else is left.
+  /// The chapter to go on with, or nil if `reported` is unfinished or nothing else is left. A
+  /// skipped chapter comes up only when nothing later is left.
   package let following: ChapterState?
   /// The chapters whose results were used.
   package let consulted: [ChapterState]
@@ -58,6 +59,9 @@ package struct LearnerPosition: Sendable {
 }
 
 /// What to do next within one chapter.
+///
+/// A compile error comes first, then a required step that fails, then an optional one that fails,
+/// and then a required step that isn't written.
 package enum NextStep: Equatable, Sendable {
   /// The chapter can't be graded.
   case repair(ChapterProblem)
