@@ -8,6 +8,7 @@ internal import Platform
 /// The reference solutions' files that have changed, perhaps by accident.
 ///
 /// The graders don't depend on them, so only the commands that show, copy or run a solution warn.
+/// An edit can't make a correct answer fail, as long as the workbook builds and finds each step.
 struct EditedSolutions {
   private static let maxNamedFiles: Int = 10
 
