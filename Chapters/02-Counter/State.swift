@@ -71,19 +71,19 @@ public actor State: CounterContract {
   ///
   /// Throws `CancellationError`, without holding the lock, if the task is canceled while waiting.
   public func acquire() async throws {
-    // TODO: 2.4 Take the lock, or wait your turn. A canceled task must stop waiting.
+    // TODO: 2.4 Optional: take the lock, or wait your turn. A canceled task must stop waiting.
     todo("2.4 An async lock")
   }
 
   /// Releases the lock. The task that has waited longest gets it next.
   public func release() {
-    // TODO: 2.4 Give up the lock, without letting a new task jump the queue.
+    // TODO: 2.4 Optional: give up the lock, without letting a new task jump the queue.
     todo("2.4 An async lock")
   }
 
   /// Handles the cancellation of the waiter with this ID.
   func cancelWaiter(_ waiterID: Int) {
-    // TODO: 2.4 End this task's wait with an error, unless it already has the lock.
+    // TODO: 2.4 Optional: end this task's wait with an error, unless it already has the lock.
     todo("2.4 An async lock")
   }
 

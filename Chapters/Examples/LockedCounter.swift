@@ -2,7 +2,7 @@
 
 /// A minimal async lock, in which each critical section is a task that awaits the previous one.
 ///
-/// Unlike the lock in step 2.4, it ignores cancellation.
+/// Unlike the lock in optional step 2.4, it ignores cancellation.
 @MainActor
 final class Lock {
   private var last: Task<Void, any Error>?

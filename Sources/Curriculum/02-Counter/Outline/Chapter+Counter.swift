@@ -7,7 +7,7 @@ extension Chapter {
       Step("2.1", "Predicting a race", ["finalValues", "lostUpdateInterleaving"]),
       Step("2.2", "Atomic updates", ["increment(pausing:)"]),
       Step("2.3", "Reentrancy", ["increment(upTo:asking:)"]),
-      Step("2.4", "An async lock", ["acquire", "release", "cancelWaiter"]),
+      Step("2.4", "An async lock", ["acquire", "release", "cancelWaiter"], isOptional: true),
       Step("2.5", "A thread-safe counter", ["nextTicket"], isOptional: true),
       Step("2.6", "Lock ordering", ["transfer"], isOptional: true),
       Step("2.7", "A counter per peer", ["tick", "receive", "exchange"]),

@@ -94,7 +94,7 @@ import Testing
     }
     let fresh = lines([.todo, .todo, .todo, .todo])
     #expect(Set(steps(fresh)) == ["1."])
-    #expect(fresh.contains { $0.hasPrefix("02 Counter  ") && $0.hasSuffix("  0 of 6 steps") })
+    #expect(fresh.contains { $0.hasPrefix("02 Counter  ") && $0.hasSuffix("  0 of 5 steps") })
     #expect(fresh.contains { $0.hasPrefix("Next: implement 1.1 Sequential awaits.") })
     #expect(Set(steps(lines([.passed, .todo, .todo, .todo]))) == ["2."])
     // A learner who starts with chapter 3 sees chapter 3.

@@ -56,7 +56,7 @@ import Testing
         "ada  –            –            –            –",
         "  next: 1.1 Sequential awaits",
         "",
-        "ben  7 of 7       3 of 6       build error  –",
+        "ben  7 of 7       3 of 5       build error  –",
         "  ✗ failed 2.4.fair, Chapters/02-Counter/State.swift:7. Task 3 had the lock before task "
           + "2, which had",
         "    waited longer for it.",
@@ -64,7 +64,7 @@ import Testing
         "  ✗ ../room/ben/03/State.swift is missing.",
         "    swift run workbook diff 3 --of ../room/ben",
         "",
-        "cem  7 of 7       6 of 6       8 of 8       11 of 11",
+        "cem  7 of 7       5 of 5       8 of 8       11 of 11",
         "  every chapter is done",
         "",
       ])
