@@ -26,7 +26,7 @@ struct Deck {
       .map { Deck(try Page($0)) }
   }
 
-  /// The file's name, such as `Lecture3-Raft.md`.
+  /// The file's name, such as `Lecture2-Raft.md`.
   var name: String { String(page.path.dropFirst(Self.folder.count + 1)) }
 
   /// How long the lecture takes, by the method in the slides' README.

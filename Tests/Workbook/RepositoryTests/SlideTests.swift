@@ -7,9 +7,9 @@ import Testing
 
 /// Checks the mentor's slides in `Solutions/Slides`.
 @Suite(.concurrent) struct SlideTests {
-  @Test func `there are four lectures, each with a question for every other slide`() throws {
+  @Test func `there are five lectures, each with a question for every other slide`() throws {
     let decks = try Deck.all()
-    #expect(decks.count == 4)
+    #expect(decks.count == 5)
     let index = try Page("\(Deck.folder)/README.md").links
     for deck in decks {
       #expect(index.contains(deck.name[...]), "The slides' README doesn't link to \(deck.name).")
