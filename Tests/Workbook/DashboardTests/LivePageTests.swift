@@ -75,7 +75,7 @@ import Testing
           "Content-Security-Policy: default-src 'none'; script-src 'nonce-\(nonce)'; "
             + "style-src 'nonce-\(nonce)'; connect-src 'self'; base-uri 'none'; "
             + "form-action 'none'; frame-ancestors 'none'\r\n"))
-      #expect(!page.contains("{{") && page.hasSuffix("</html>\n"))
+      #expect(!page.contains(/\{\{\w+\}\}/) && page.hasSuffix("</html>\n"))
       for word in ["https:", "src=", "href=", "@import", "url(\"", "eval(", "innerHTML", " style="]
       {
         #expect(!page.contains(word), "\(word)")

@@ -66,7 +66,7 @@ import Testing
     #expect(
       screen(of: try await grade()) == """
         04 Replication
-          ✗ 4.12 Breaking Raft: 1 of 3 puzzles solved
+          ○ 4.12 Breaking Raft: 1 of 3 puzzles solved
             Puzzle 1: Servers vote for any candidate, whatever its log.
                                    S1             S2               S3
             1  elect S1 asking S2  leader 1 []    follower 1 []    follower 0 []
@@ -77,7 +77,11 @@ import Testing
             6  replicate S3 to S2  leader 1 [1|]  follower 2 [2|]  leader 2 [2|]
             Each cell is role, term and [the log's terms]. Left of | is committed.
             ✓ Solved. Move 6 overwrote S2's entry 1, which move 3 had committed.
-            Your servers refuse move 4: S2 rejects S3, whose log is behind.
+            Your servers stop this at move 4: S2 rejects S3, whose log is empty.
+            Why the rule exists: A leader overwrites whatever conflicts with its log, so
+              it must already have every committed entry. Any two quorums overlap, so
+              one of a candidate's voters has each of them. The election restriction
+              makes that voter reject a candidate that missed one.
             Next is puzzle 2: Voters compare the logs' lengths, but not their terms.
             Edit the moves in longerLogPuzzle(): Chapters/04-Replication/State.swift
 
@@ -98,7 +102,8 @@ import Testing
     #expect(
       screen(of: result) == """
           ✗ 4.12 Breaking Raft: 1 of 3 puzzles solved
-            ✓ Puzzle 1. Your servers refuse move 4: S2 rejects S3, whose log is behind.
+            ✓ Puzzle 1 is solved. Your servers stop this at move 4: S2 rejects S3, whose
+              log is empty.
             Puzzle 2: Voters compare the logs' lengths, but not their terms.
                                    S1                S2               S3
             1  write to S1         S1 isn't a leader, so nothing happens.
@@ -117,7 +122,7 @@ import Testing
            12  elect S1 asking S3  candidate 4 [3|]  follower 3 [3|]  follower 4 [3|3]
                                    S3 rejects S1, whose log is shorter.
             Each cell is role, term and [the log's terms]. Left of | is committed.
-            Entry 1 is committed and safe for good. Change an earlier move.
+            Entry 1 is committed and safe. Aim for a later one, or undo some moves.
             Edit the moves in longerLogPuzzle(): Chapters/04-Replication/State.swift
         """)
     #expect(
@@ -130,7 +135,7 @@ import Testing
            11  write to S3         follower 3 [3|]   follower 3 [3|]  leader 3 [3|3]
            12  elect S1 asking S3  candidate 4 [3|]  follower 3 [3|]  follower 4 [3|3]
                                    S3 rejects S1, whose log is shorter.
-            Entry 1 is committed and safe for good. Change an earlier move.
+            Entry 1 is committed and safe. Aim for a later one, or undo some moves.
             Edit the moves in longerLogPuzzle(): Chapters/04-Replication/State.swift
         … Make the terminal taller to see the rest.
         Watching Chapters/04-Replication. Save to regrade, h for a hint, q to quit.
@@ -276,7 +281,7 @@ import Testing
     #expect(result.stepResults.map(\.status) == [.todo])
     #expect(screen(of: result).contains("`swift run workbook reset 4.12`"))
     var style = TextStyle(width: 200, usesColor: false)
-    style.code = .learner(folder: "ada")
+    style.actualPaths = [chapter.statePath: "ada/State.swift"]
     let advice: [String] = ChapterScoreboard(chapter: chapter, result: result, style: style)
       .nextSteps
     #expect(advice.joined().contains("the learner can run `swift run workbook reset 4.12`"))
