@@ -94,6 +94,15 @@ jobs:
         timeout-minutes: 20
         run: swift run workbook simulate 4 --solution --faults tour
 
+      - name: Serve the puzzles
+        timeout-minutes: 20
+        run: |
+          log=$RUNNER_TEMP/explore.log
+          swift run workbook explore 4 --open >"$log" 2>&1 &
+          until grep -qF 'Press Ctrl-C' "$log"; do kill -0 $! && sleep 1 || exit 1; done
+          curl -fsS "$(grep -oE 'http://127\.0\.0\.1:[0-9]+/' "$log")" | grep -F '<h1>Break Raft</h1>'
+          kill $!
+
       # A failed build also exits with 1, so this step and the next check the message too.
       - name: Grade the first step, which isn't implemented yet
         timeout-minutes: 15

@@ -70,7 +70,7 @@ private struct VotesTwice: ModelVariant {
     #expect(remaining.isEmpty)
     #expect(stops.filter { $0.hasPrefix("error ") } == [])
 
-    // The README's picture is one of the stops.
+    // The introduction's picture is one of the stops.
     let figure = StepLauncher.root.appending(path: "Chapters/00-Introduction/figures/tour-stop.svg")
     let caption = try String(contentsOf: figure, encoding: .utf8)
       .matches(of: /class="caption[^>]*>([^<]+)/).map(\.1).joined(separator: " ")
