@@ -15,6 +15,7 @@ package struct Release: Hashable, Sendable {
     Release(version: "1.0", commit: "4d68cf51"), Release(version: "1.0.1", commit: "8cde8f57"),
     Release(version: "1.1", commit: "fa13d01b"), Release(version: "1.2", commit: "20a80e24"),
     Release(version: "1.2.1", commit: "ae1d5e85"), Release(version: "2.0", commit: "ba053e75"),
+    Release(version: "3.0", commit: "c5f99217"),
   ]
 
   package static func named(_ name: String) -> Release? {

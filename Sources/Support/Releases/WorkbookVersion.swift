@@ -1,4 +1,4 @@
 package enum WorkbookVersion {
   /// The version of this code, which `--version` and `doctor` print.
-  package static let current: String = "3.0.0"
+  package static let current: String = "3.1.0"
 }
