@@ -87,11 +87,12 @@ extension ChapterDiff {
 
   /// Returns the code that goes below a step's heading.
   private func details(of diff: StepDiff, isSingleStep: Bool, style: TextStyle) -> [String] {
+    let used: [Helper] = helpers.filter { $0.users.contains(diff.step) }
     guard isSingleStep else {
       guard diff.state == .differs else { return [] }
       return blamedFirst(diff.functions).flatMap {
         linesInChapter(for: $0, under: diff.step, style: style)
-      }
+      } + used.flatMap { linesInChapter(for: $0, under: diff.step, style: style) }
     }
     switch diff.state {
     case .same, .noCode:
@@ -101,11 +102,7 @@ extension ChapterDiff {
     case .unimplemented, .differs:
       return blamedFirst(diff.functions).flatMap {
         Self.lines(for: $0, note: $0.missingNote, style: style)
-      }
-        + helpers.flatMap { title, lines in
-          style.wrapped(title.escapingControlCharacters, indent: 2)
-            + Self.render(LineDiff(from: lines, to: []), style: style)
-        }
+      } + used.flatMap { Self.lines(for: $0, style: style) }
     }
   }
 
@@ -121,7 +118,7 @@ extension ChapterDiff {
       sharers.append(other.step)
       latest = version
     }
-    let home: Step = sharers.first(where: isBlamed) ?? sharers[0]
+    let home: Step = home(among: sharers)
     guard home == step else {
       return style.wrapped("See step \(home.number) for \(function.name).", indent: 2)
     }
@@ -130,6 +127,19 @@ extension ChapterDiff {
     if !others.isEmpty { note += ", shared with \(others.joined(conjunction: "and"))" }
     return Self.lines(for: latest, note: note, style: style)
   }
+
+  /// Shows a helper under one of the steps that use it, and refers to that from any that's blamed.
+  private func linesInChapter(for helper: Helper, under step: Step, style: TextStyle) -> [String] {
+    let differing: [Step] = steps.filter { $0.state == .differs }.map(\.step)
+    let home: Step = home(among: differing.filter(helper.users.contains))
+    if home == step { return Self.lines(for: helper, style: style) }
+    guard isBlamed(step) else { return [] }
+    let reference: String = "See step \(home.number) for \(helper.title)."
+    return style.wrapped(reference.escapingControlCharacters, indent: 2)
+  }
+
+  /// Returns the step under which to show the code that some steps share.
+  private func home(among sharers: [Step]) -> Step { sharers.first(where: isBlamed) ?? sharers[0] }
 
   private func blamedFirst(_ functions: [FunctionDiff]) -> [FunctionDiff] {
     functions.filter { blamedKeys.contains($0.key) }
@@ -144,6 +154,12 @@ extension ChapterDiff {
   {
     style.wrapped(function.name + note, indent: 2)
       + render(function.diff, context: 100, style: style)
+  }
+
+  private static func lines(for helper: Helper, style: TextStyle) -> [String] {
+    let heading: String = "\(helper.title), your helper (\(helper.location))"
+    return style.wrapped(heading.escapingControlCharacters, indent: 2)
+      + render(LineDiff(from: helper.lines, to: []), style: style)
   }
 
   private static func render(_ diff: LineDiff, context: Int = 2, style: TextStyle) -> [String] {

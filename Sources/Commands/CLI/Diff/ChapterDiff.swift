@@ -21,19 +21,29 @@ struct ChapterDiff {
     let functions: [FunctionDiff]
   }
 
+  /// One of the learner's own functions or computed properties.
+  struct Helper {
+    let key: String
+    let title: String
+    let location: String
+    let lines: [String]
+    /// The steps whose functions use it.
+    var users: [Step]
+  }
+
   let chapter: Chapter
   let steps: [StepDiff]
-  /// The differences outside the steps' function bodies.
+  /// The helpers that the steps' functions use.
+  let helpers: [Helper]
+  /// The differences outside the steps' function bodies and the helpers that are shown with them.
   let elsewhere: LineDiff
   let hasUnbalancedBraces: Bool
   let inherited: [CarriedFile]
-  /// The files that the learner added, named by their paths within the chapter's folder. The body
-  /// of a function that's compared under its step is left out.
+  /// The files that the learner added, named by their paths within the chapter's folder. Whatever
+  /// is shown under a step is left out.
   let added: [(name: String, lines: [String])]
   /// The names of the inherited files that the solution supplies.
   var notSent: [String] = []
-  /// The learner's own functions that the selected step's functions use.
-  var helpers: [(title: String, lines: [String])] = []
   /// The results of the last time that exactly this code was graded, if they were saved.
   var grade: [StepResult] = []
   /// The keys of the functions that its failures blamed.
@@ -41,9 +51,10 @@ struct ChapterDiff {
 
   init(
     chapter: Chapter, learner: String, solution: ReferenceSolution, inherited: [CarriedFile] = [],
-    added: [(name: String, source: SourceFile)] = []
+    added: [(name: String, source: SourceFile)] = [], helpers: [Helper] = []
   ) {
     self.chapter = chapter
+    self.helpers = helpers
     self.inherited = inherited
     let learnerSource = SourceFile(learner)
     var files = Dictionary(added + [(chapter.statePath, learnerSource)]) { first, _ in first }
@@ -96,20 +107,25 @@ struct ChapterDiff {
         step: step, state: different.isEmpty ? .same : isStarted ? .differs : .unimplemented,
         functions: different)
     }
+    let shown: [Step] = steps.filter { $0.state == .differs }.map(\.step)
+    let shownKeys: [String] = helpers.filter { $0.users.contains(where: shown.contains) }.map(\.key)
+    func rest(of path: String) -> [String] {
+      Self.outline(of: path, among: files, solution).lines(omitting: shownKeys)
+    }
     self.added = added.map { name, source in
-      (name, unbalanced.isEmpty ? Self.outline(of: name, among: files, solution) : source.lines)
+      (name, unbalanced.isEmpty ? rest(of: name) : source.lines)
     }
     let solutionOutline = solution.replacingBodies { [$0.indent + Self.placeholder($0)] }
     elsewhere = LineDiff(
-      ignoringCommentsFrom: Self.outline(of: chapter.statePath, among: files, solution),
+      ignoringCommentsFrom: rest(of: chapter.statePath),
       to: solutionOutline.components(separatedBy: "\n"))
   }
 
-  /// Returns a file's lines, with a placeholder for each body that's compared under its step.
+  /// Returns a file with a placeholder for each body that's compared under its step.
   private static func outline(
     of path: String, among files: [String: SourceFile], _ solution: ReferenceSolution
-  ) -> [String] {
-    guard let file = files[path] else { return [] }
+  ) -> SourceFile {
+    guard let file = files[path] else { return SourceFile("") }
     var bodies: [(function: SourceFile.Function, lines: [String])] = []
     for region in solution.regions {
       let matches: [(path: String, declaration: Declaration)] =
@@ -129,7 +145,7 @@ struct ChapterDiff {
         bodies.append((function, [indent + placeholder(region)]))
       }
     }
-    return SourceFile(file.replacingBodies(bodies)).lines
+    return SourceFile(file.replacingBodies(bodies))
   }
 
   /// Returns the line that replaces a step's body when the rest of the file is compared.
@@ -177,5 +193,23 @@ struct ChapterDiff {
       unbalanced: hasUnbalancedBraces ? true : nil, edited: edited.isEmpty ? nil : edited,
       added: added.isEmpty ? nil : added.map(\.name), outdated: outdated.isEmpty ? nil : outdated,
       notSent: notSent.isEmpty ? nil : notSent)
+  }
+}
+
+extension SourceFile {
+  /// Returns the lines without some declarations, or an extension that has nothing but those.
+  fileprivate func lines(omitting keys: [String]) -> [String] {
+    let extensions: [Declaration] = outline.filter { declaration in
+      declaration.keyword == "extension" && !declaration.members.isEmpty
+        && declaration.members.map(\.key).allSatisfy(keys.contains)
+    }
+    var omitted: Set<Int> = []
+    for declaration in extensions + declarations.filter({ keys.contains($0.key) })
+    where declaration.hasOwnLines {
+      omitted.formUnion(declaration.lines)
+      let above: Int = declaration.lines.lowerBound - 1
+      if above >= 0, lines[above].trimmed.isEmpty { omitted.insert(above) }
+    }
+    return lines.indices.filter { !omitted.contains($0) }.map { lines[$0] }
   }
 }

@@ -103,6 +103,24 @@ import Testing
     #expect(!workbook.output.text.contains("unused"))
   }
 
+  @Test func `a chapter's diff shows a helper once, under the step that uses it`() async throws {
+    let workbook = try CarryFixture.makeWorkbook([(quorum, "hasWon()")])
+    defer { workbook.remove() }
+    let path: String = CarryFixture.elections.statePath
+    try workbook.write(
+      workbook.read(path) + "\nextension State {\n  func hasWon() -> Bool { isMost }\n}\n", to: path
+    )
+    try workbook.write(
+      "extension State {\n  var isMost: Bool { true }\n  func unused() {}\n}\n", to: helpers)
+    #expect(await workbook.run("diff 3") == 0)
+    let text: String = workbook.output.text
+    let section: Substring = try #require(text.firstMatch(of: /(?s)\n3\.5 .*\n3\.6\s/)?.0)
+    for code in ["func hasWon() -> Bool { isMost }", "var isMost: Bool { true }"] {
+      #expect(section.contains(code) && text.ranges(of: code).count == 1)
+    }
+    #expect(text.contains("func unused() {}\n    - }\nElsewhere: same\n"))
+  }
+
   @Test func `an edit to a carried type is reported when it's overwritten`() async throws {
     let workbook = try CarryFixture.makeWorkbook([(quorum, "\(quorum), Event.vote == .vote")])
     defer { workbook.remove() }
