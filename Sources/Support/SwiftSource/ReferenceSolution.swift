@@ -25,6 +25,8 @@ public struct ReferenceSolution: Sendable {
       let region = try Region(listing, in: source)
       if let index = regions.firstIndex(where: { $0.body == region.body }) {
         try regions[index].addRevisit(listing)
+      } else if listing.addition != nil {
+        throw listing.error("is new in this step, so catching up has nothing to add to")
       } else {
         regions.append(region)
       }

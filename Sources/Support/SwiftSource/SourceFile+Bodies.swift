@@ -55,18 +55,29 @@ extension SourceFile {
   ///
   /// A body that's a single expression gets an explicit `return`.
   package func statements(of function: Function) -> [String] {
-    let inside = function.tokens.dropFirst().dropLast()
-    guard let first = inside.first, let range = inside.byteRange else { return [] }
-    let outermost: [String] = inside.indices(outsideBrackets: \.text).map { inside[$0].text }
-    let keywords: Set<String> = [
-      "return", "throw", "let", "var", "guard", "for", "while", "do", "if", "switch", "#if", "todo",
-      "fatalError",
-    ]
-    let isExpression =
-      ["if", "switch"].contains(first.text)
-      ? !inside.contains { $0.text == "return" } : keywords.isDisjoint(with: outermost)
+    guard let range = function.tokens.dropFirst().dropLast().byteRange else { return [] }
     var lines = Self.lines(of: bytes[range])
-    if isExpression, function.result.joined().contains("->") { lines[0] = "return " + lines[0] }
+    if function.hasImplicitReturn { lines[0] = "return " + lines[0] }
+    return lines
+  }
+
+  /// Returns the lines between a function's braces, in a form that can follow other statements.
+  ///
+  /// A body that's a single expression gets an explicit `return`, and code that shares a line with
+  /// a brace gets a line of its own. Everything else stays as it is, including the comments.
+  package func extensibleBody(of function: Function, indent: String) -> [String] {
+    let tokens: [Token] = Array(function.tokens)
+    guard let open = tokens.first, let close = tokens.last else { return [] }
+    var inside: [UInt8] = Array(bytes[open.bytes.upperBound..<close.bytes.lowerBound])
+    if function.hasImplicitReturn {
+      let start: Int = tokens[1].bytes.lowerBound - open.bytes.upperBound
+      inside.insert(contentsOf: "return ".utf8, at: start)
+    }
+    var lines: [String] = Self.lines(of: inside[...])
+    lines[0] = indent + lines[0].drop(while: \.isWhitespace)
+    lines[lines.count - 1] = String(lines[lines.count - 1][...].trimmingTrailingWhitespace)
+    if lines.last == "" { lines.removeLast() }
+    if lines.first == indent { lines.removeFirst() }
     return lines
   }
 
@@ -127,5 +138,21 @@ extension SourceFile {
   /// Returns the column just after the body's `{` and the column of its `}`.
   private func columns(of function: Function) -> (start: Int, end: Int) {
     ((function.tokens.first?.column ?? 0) + 1, function.tokens.last?.column ?? 0)
+  }
+}
+
+extension SourceFile.Function {
+  /// Whether the body is a single expression, whose value the function returns.
+  var hasImplicitReturn: Bool {
+    let inside: ArraySlice<Token> = tokens.dropFirst().dropLast()
+    let resultType: Substring = result.joined().drop { $0 != ">" }
+    guard let first = inside.first, !["", ">Void", ">()"].contains(resultType) else { return false }
+    if ["if", "switch"].contains(first.text) { return !inside.contains { $0.text == "return" } }
+    let outermost: [String] = inside.indices(outsideBrackets: \.text).map { inside[$0].text }
+    let keywords: Set<String> = [
+      "return", "throw", "let", "var", "guard", "for", "while", "do", "if", "switch", "#if", "todo",
+      "fatalError",
+    ]
+    return keywords.isDisjoint(with: outermost)
   }
 }

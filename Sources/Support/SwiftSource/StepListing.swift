@@ -13,6 +13,8 @@ struct StepListing: Sendable {
   private(set) var body: [String]?
   /// An earlier chapter's version of the function, and the step that it's from.
   private(set) var starter: (step: String, lines: [String])?
+  /// The code that does this step's part when it's put at the top of an earlier version.
+  private(set) var addition: [String]?
   private let line: Int
   private var todoWords: [Substring] = []
 
@@ -69,14 +71,15 @@ struct StepListing: Sendable {
       case "The skeleton starts with an empty body.": placeholder = []
       case "The skeleton starts with:": placeholder = try Self.code(after: number, from: &lines)
       case "As of this step:": body = try Self.code(after: number, from: &lines)
+      case "Catching up adds:": addition = try Self.code(after: number, from: &lines)
       case _ where text.hasPrefix("Start from step ") && text.hasSuffix(":"):
         let step = String(text.dropFirst("Start from step ".count).dropLast())
         starter = (step, try Self.code(after: number, from: &lines))
       case _ where isInTodo && !text.hasPrefix("```"): todoWords += text.split(separator: " ")
       default:
         throw WorkbookError(
-          "line \(number): expected a heading, \"As of this step:\", \"Start from step 1.1:\", or "
-            + "\"The skeleton starts with:\"")
+          "line \(number): expected a heading, \"As of this step:\", \"Start from step 1.1:\", "
+            + "\"Catching up adds:\", or \"The skeleton starts with:\"")
       }
     }
     guard !todoWords.isEmpty else { throw error("has no text for its TODO comment") }

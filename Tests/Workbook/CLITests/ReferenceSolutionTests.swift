@@ -36,6 +36,7 @@ import Testing
     ("\(start)As of now:", "line 5: expected a heading"),
     ("\(start)As of this step:\n```swift\n1", "line 5: expected a complete Swift code block"),
     ("\(start)\(version)", "line 2: `f` has an earlier version here"),
+    ("\(start)Catching up adds:\n```swift\n1\n```", "line 2: `f` is new in this step"),
     ("\(revisit)\(start)", "line 5: step 1.9 can't follow step 1.11"),
     ("\(start)\(revisit)The skeleton starts with an empty body.", "line 6: `f` belongs to step"),
   ])

@@ -154,7 +154,7 @@ struct RewriteSession {
     let named: Substring = text.firstMatch(of: /(?:Replaced|Removed) `.*/)?.0 ?? ""
     let unnamed: [String] = outcome.before.sourceFiles.values.flatMap(\.declarations).filter {
       !$0.isType && !remaining.contains($0.code) && $0.function?.isOnlyTodo != true
-        && !named.contains("`\($0.name)")
+        && !named.contains("`\($0.name)") && !text.contains("Kept your `\($0.title)`, and added")
         && !named.contains("`\($0.owner?.split(separator: ".").last ?? "?")`")
     }.map(\.title)
     #expect(unnamed == [], comment(outcome))

@@ -3,10 +3,12 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// Writes the solution for the unfinished steps through a given one, and keeps the others.
+/// Finishes the steps through a given one with the solution, keeping every function that works.
 ///
 /// Afterward, those steps pass, and so does every step that passed before.
 struct CatchUp {
+  private typealias Region = ReferenceSolution.Region
+
   /// What to take from the solution. The plans are tried in order, and each adds to the last.
   private enum Plan: CaseIterable {
     case unwrittenSteps
@@ -33,7 +35,7 @@ struct CatchUp {
     case remains(Regression)
   }
 
-  /// What went wrong with the learner's version of a step.
+  /// What went wrong with the learner's version of a function.
   enum Reason {
     case compileError(SubmissionError)
     /// The result is nil if the chapter couldn't be graded at all.
@@ -62,7 +64,7 @@ struct CatchUp {
   /// The same steps, without the cluster step, which has no code of its own.
   private var solvableSteps: [Step] { targets.filter { !$0.functions.isEmpty } }
 
-  /// Returns the new code, and why each of the learner's steps in it had to be replaced.
+  /// Returns the new code, and why each of the learner's functions in it had to be replaced.
   ///
   /// - Throws: `Obstacle` if there's no such code.
   func result() async throws -> CatchUpSummary {
@@ -93,18 +95,51 @@ struct CatchUp {
   private func summary() async throws -> CatchUpSummary {
     let required: [Step] = try await stepsThatMustPass()
     var draft: CatchUpDraft = try await firstWorkingDraft(passing: required)
-    var reasons: [Step: Reason] = [:]
-    // A step can fail because of another one, so give back each one that turns out to work.
-    for step in solvableSteps
-    where draft.solvedSteps.contains(step) && state(of: step) != .unwritten {
+    var reasons: [String: Reason] = [:]
+    // A function can fail because of another one, so give back each one that turns out to work.
+    for step in solvableSteps {
+      let replaced: [Region] = draft.regions.filter { region in
+        region.step == step.number && !draft.isKept(region) && !draft.isUnwritten(region)
+          && draft.compileErrors[region.declaration.key] == nil
+      }
+      guard !replaced.isEmpty else { continue }
       let progress = ProgressIndicator("trying to keep your \(step.number) …", console: console)
       defer { progress.end() }
-      var smaller: CatchUpDraft = draft
-      smaller.solvedSteps.remove(step)
-      reasons[step] = try await reasonToReplace(step, in: smaller.code(), required: required)
-      if reasons[step] == nil { draft = smaller }
+      // A step's functions may work only with each other.
+      if try await giveBack(replaced, of: step, in: &draft, passing: required) == nil { continue }
+      for region in replaced {
+        reasons[region.declaration.key] = try await giveBack(
+          [region], of: step, in: &draft, passing: required)
+      }
     }
     return CatchUpSummary(draft: draft, reasons: reasons)
+  }
+
+  /// Puts some of the learner's functions back in a draft, or returns why they can't stay.
+  private func giveBack(
+    _ regions: [Region], of step: Step, in draft: inout CatchUpDraft, passing required: [Step]
+  ) async throws -> Reason? {
+    var withMissing: CatchUpDraft = draft
+    var withAll: CatchUpDraft = draft
+    var unchanged: CatchUpDraft = draft
+    for region in regions {
+      withMissing[region] = .keep(adding: draft.missingAdditions(to: region, for: targets))
+      withAll[region] = .keep(adding: draft.possibleAdditions(to: region, for: targets))
+      unchanged[region] = .keep(adding: [])
+    }
+    let users: [Step] = solvableSteps.filter { user in regions.contains { $0.isNeeded(by: user) } }
+    // Grading the steps that have code in the functions is usually enough to tell.
+    let batches: [[Step]] = [[step], users, required]
+    var reasons: [Reason] = []
+    // What's missing is only a guess. A call can be in the wrong place, or a design can do without.
+    for candidate in [withMissing, withAll, unchanged] {
+      guard let reason = try await problem(in: candidate.code(), grading: batches) else {
+        draft = candidate
+        return nil
+      }
+      reasons.append(reason)
+    }
+    return reasons.first
   }
 
   /// Returns whether the learner could catch up if they had some other code.
@@ -174,40 +209,61 @@ struct CatchUp {
   private func apply(_ plan: Plan, to draft: inout CatchUpDraft) async throws {
     switch plan {
     case .unwrittenSteps:
-      draft.solvedSteps = Set(solvableSteps.filter { state(of: $0)?.hasUnwrittenFunction == true })
+      for step in solvableSteps {
+        let unwritten: [Region] = draft.keptRegions(neededBy: step).filter(draft.isUnwritten)
+        draft.replace(unwritten, for: step)
+        if !unwritten.isEmpty { draft.addMissingCode(for: step) }
+      }
     case .functionsWithErrors:
       // One error can hide or cause others, so compile again after each repair.
-      while let repair = try await nextRepair(of: draft) { draft.repairs.append(repair) }
+      while let repaired = try await repairingFirstError(in: draft) { draft = repaired }
     case .failingSteps:
       // Likewise, one bug can make several steps fail.
-      while let step = try await nextFailingStep(in: draft) { draft.solvedSteps.insert(step) }
+      while let repaired = try await repairingFirstFailure(in: draft) { draft = repaired }
     case .allSteps:
-      draft.solvedSteps = Set(solvableSteps)
+      for step in solvableSteps { draft.replace(draft.keptRegions(neededBy: step), for: step) }
     }
   }
 
   /// Returns nil if the draft compiles, or if its first error isn't in a function to replace.
-  private func nextRepair(of draft: CatchUpDraft) async throws -> CatchUpDraft.Repair? {
+  private func repairingFirstError(in draft: CatchUpDraft) async throws -> CatchUpDraft? {
     guard let error = try await verifier.compileErrors(in: draft.code()).first,
       let region = solution.region(containing: error, in: original),
-      let step = solvableSteps.first(where: region.isNeeded(by:)),
-      !draft.regions.contains(where: { $0.body == region.body })
+      let step = solvableSteps.first(where: region.isNeeded(by:)), draft.isKept(region)
     else { return nil }
-    return CatchUpDraft.Repair(region: region, step: step, error: error)
+    var repaired: CatchUpDraft = draft
+    repaired.replace([region], for: step)
+    // If the learner's code compiled, the error comes from what has been added to it.
+    if try await !verifier.compileErrors(in: original).isEmpty {
+      repaired.compileErrors[region.declaration.key] = error
+    }
+    return repaired
   }
 
-  private func nextFailingStep(in draft: CatchUpDraft) async throws -> Step? {
-    let kept: [Step] = solvableSteps.filter { !draft.solvedSteps.contains($0) }
-    let results: [StepResult] = try await verifier.results(of: kept, in: draft.code())
-    return results.first { $0.status != .passed }?.step
+  /// Returns the draft with the next thing to try for a failing step, or nil if nothing is left.
+  ///
+  /// The step first gets its additions, then its own functions, and then the ones that it revisits.
+  private func repairingFirstFailure(in draft: CatchUpDraft) async throws -> CatchUpDraft? {
+    let unsolved: [Step] = solvableSteps.filter { !draft.keptRegions(neededBy: $0).isEmpty }
+    let code: Submission = try draft.code()
+    let results: [StepResult] = try await verifier.results(of: unsolved, in: code)
+    guard let step = results.first(where: { $0.status != .passed })?.step else { return nil }
+    var extended: CatchUpDraft = draft
+    extended.addMissingCode(for: step)
+    let extendedCode: Submission = try extended.code()
+    if extendedCode != code, try await verifier.compileErrors(in: extendedCode).isEmpty {
+      return extended
+    }
+    let kept: [Region] = draft.keptRegions(neededBy: step)
+    let own: [Region] = kept.filter { $0.step == step.number }
+    var repaired: CatchUpDraft = draft
+    repaired.replace(own.isEmpty ? kept : own, for: step)
+    return repaired
   }
 
-  /// Returns what's wrong with some code that has the learner's version of a step, if anything.
-  private func reasonToReplace(_ step: Step, in code: Submission, required: [Step]) async throws
-    -> Reason?
-  {
-    // Grading the step alone is usually enough to tell.
-    for steps in [[step], required] {
+  /// Returns what's wrong with some code, if anything, grading one batch of steps at a time.
+  private func problem(in code: Submission, grading batches: [[Step]]) async throws -> Reason? {
+    for steps in batches {
       switch try await verifier.firstProblem(in: code, steps: steps) {
       case .compileError(let error): return .compileError(error)
       case .failingStep(let failing):

@@ -3,62 +3,69 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// Says what catching up took from the solution, and why the learner's own code couldn't stay.
+/// Says what catching up did to each function, and why any of the learner's couldn't stay.
 struct CatchUpSummary {
+  private typealias Region = ReferenceSolution.Region
+
   let draft: CatchUpDraft
-  let reasons: [Step: CatchUp.Reason]
+  /// Why each written function was replaced, by its key, unless it had a compile error.
+  let reasons: [String: CatchUp.Reason]
   /// The deleted functions that were put back first, as the skeleton has them.
   var restored: [DeletedFunction] = []
 
-  /// The steps that have any of the solution's functions, in order.
+  /// The steps that needed any of the solution's functions, in order.
   var solvedSteps: [Step] {
-    draft.solvedSteps.union(draft.repairs.map(\.step)).sorted { $0.id < $1.id }
+    draft.original.chapter.steps.filter { step in
+      draft.regions.contains { draft[$0] == .replace(for: step) }
+    }
   }
 
-  /// Returns a list item for each written step that has lost code.
-  func reasonLines(style: TextStyle) throws -> [String] {
-    let extended: [ReferenceSolution.Region] = try extendedRegions()
-    return draft.original.chapter.steps.flatMap { step -> [String] in
-      var sentences: [String] = []
-      for repair in draft.repairs where repair.step == step {
-        sentences.append(
-          "Your `\(repair.region.declaration.title)` didn't compile (\(repair.error.message)).")
-      }
-      if let reason = reasons[step] { sentences.append(Self.sentence(for: reason)) }
-      for region in extended where region.step == step.number {
-        let later: [StepID] = draft.solvedSteps.filter(region.isNeeded(by:)).map(\.id).sorted()
-        sentences.append(
-          "The solution for \(later.joined(conjunction: "and")) extends "
-            + "`\(region.declaration.title)`.")
-      }
+  /// Returns a list item for each written step that has lost or gained code.
+  func stepLines(style: TextStyle) -> [String] {
+    draft.original.chapter.steps.flatMap { step -> [String] in
+      let regions: [Region] = draft.regions.filter { $0.step == step.number }
+      let sentences: [String] = regions.compactMap { sentence(for: $0, among: regions) }
       guard !sentences.isEmpty else { return [] }
       let text: String = "\(step.number): " + sentences.joined(separator: " ")
       return style.wrapped(text.escapingControlCharacters, indent: 2, hanging: 4)
     }
   }
 
-  /// Returns the functions that have changed only because a later step revisits them.
-  private func extendedRegions() throws -> [ReferenceSolution.Region] {
-    func code(of region: ReferenceSolution.Region, in submission: Submission) -> [[String]] {
-      draft.solution.implementations(of: region, in: submission.sourceFiles).map(\.declaration.code)
-    }
-    let result: Submission = try draft.code()
-    return draft.regions.filter { region in
-      if draft.solvedSteps.contains(where: { $0.number == region.step }) { return false }
-      if draft.repairs.contains(where: { $0.region.body == region.body }) { return false }
-      return code(of: region, in: result) != code(of: region, in: draft.original)
+  /// - Parameter siblings: All the functions of the step that introduces this one.
+  private func sentence(for region: Region, among siblings: [Region]) -> String? {
+    let title: String = "`\(region.declaration.title)`"
+    switch draft[region] {
+    case .keep(adding: []):
+      return siblings.allSatisfy(draft.isKept) ? nil : "Kept your \(title)."
+    case .keep(let additions):
+      let added: String = additions.map(Self.description).joined(conjunction: "and")
+      return "Kept your \(title), and added \(added)."
+    case .replace(let step):
+      if let error = draft.compileErrors[region.declaration.key] {
+        return "Your \(title) didn't compile (\(error.message))."
+      }
+      if step.number != region.step, !region.additions.map(\.step).contains(step.number) {
+        return "The solution for \(step.number) extends \(title)."
+      }
+      guard let reason = reasons[region.declaration.key] else { return nil }
+      return "With your \(siblings.count == 1 ? "version" : title), \(Self.clause(for: reason))"
     }
   }
 
-  private static func sentence(for reason: CatchUp.Reason) -> String {
+  private static func description(of addition: ReferenceSolution.Addition) -> String {
+    guard let call = addition.lines.last?.wholeMatch(of: /defer \{ (\w+\(\)) \}/) else {
+      return "the code for \(addition.step)"
+    }
+    return "a call to `\(call.1)` for \(addition.step)"
+  }
+
+  private static func clause(for reason: CatchUp.Reason) -> String {
     switch reason {
     case .compileError(let error):
-      return "With your version, the chapter didn't compile (\(error))."
+      return "the chapter didn't compile (\(error))."
     case .failingStep(let step, let result):
-      guard let violation = result?.violation else {
-        return "With your version, step \(step.number) was unfinished."
-      }
-      return "With your version, step \(step.number) failed. \(violation.summary)"
+      guard let violation = result?.violation else { return "step \(step.number) was unfinished." }
+      return "step \(step.number) failed. \(violation.summary)"
     }
   }
 }

@@ -108,7 +108,7 @@ import Testing
   }
 
   @Test func `a revisited function is named, and keeps the TODOs of later steps`() async throws {
-    let workbook: TestWorkbook = try TestWorkbook()
+    let workbook: TestWorkbook = try TestWorkbook(solutions: .current)
     defer { workbook.remove() }
     let state: String = try workbook.chapter(4).statePath
     let count: Int = try workbook.read(state).ranges(of: "TODO: 4.7 ").count
@@ -119,10 +119,90 @@ import Testing
       #expect(await workbook.run("reset \(step) --catch-up", with: evaluator) == 0)
     }
     #expect(try workbook.read(state).ranges(of: "TODO: 4.7 ").count == count)
-    #expect(try !workbook.read(state).contains("TODO: 4.6 "))
-    #expect(workbook.output.text.ranges(of: "Replaced").count == 1)
-    #expect(workbook.output.text.contains("\nReplaced `propose(_:)` (4.2).\n"))
-    #expect(workbook.output.text.contains("  4.2: The solution for 4.6 extends `propose(_:)`.\n"))
+    #expect(try !workbook.read(state).contains(/TODO: 4\.6 |defer/))
+    #expect(
+      summary(in: workbook).contains(
+        "4.2: Kept your `propose(_:)`, and added a call to `advanceCommitIndex()` for 4.6."))
+    #expect(!workbook.output.text.contains("Replaced"))
+  }
+
+  private func summary(in workbook: TestWorkbook) -> String {
+    workbook.output.text.collapsingWhitespace
+  }
+
+  /// Returns a workbook with chapter 4's solution as of a step, and other bodies for some functions.
+  private func makeReplicationWorkbook(through step: String, bodies: [String: String]) throws
+    -> TestWorkbook
+  {
+    let workbook = try TestWorkbook(solutions: .current)
+    let chapter: Chapter = try workbook.chapter(4)
+    let text: String = try SolutionSet.current.reference(for: chapter).replacingBodies { region in
+      bodies[region.declaration.name].map { [region.indent + $0] } ?? region.lines(asOf: step)
+    }
+    try workbook.write(text, to: chapter.statePath)
+    return workbook
+  }
+
+  /// Fails the optional steps, the unwritten ones, and one more if its code has a bug.
+  private func evaluator(failing number: String, if hasBug: @escaping @Sendable (String) -> Bool)
+    -> FakeEvaluator
+  {
+    FakeEvaluator(passes: { step, code in
+      if step.number == number { return !hasBug(code) }
+      return !step.isOptional && !code.contains("todo(\"\(step.number) ")
+    })
+  }
+
+  @Test(arguments: [#"todo("4.3 Sending entries")"#, "bug()"])
+  func `a step's working function outlives its other one`(_ other: String) async throws {
+    let workbook: TestWorkbook = try makeReplicationWorkbook(
+      through: "4.3", bodies: ["didBecomeLeader": "mine()", "makeAppendEntries": other])
+    defer { workbook.remove() }
+    let grader: FakeEvaluator = evaluator(failing: "4.3") { $0.contains(other) }
+    #expect(await workbook.run("reset 4.3 --catch-up", with: grader) == 0)
+    #expect(try workbook.read(workbook.chapter(4).statePath).contains("mine()"))
+    #expect(summary(in: workbook).contains("4.3: Kept your `didBecomeLeader()`."))
+    #expect(
+      summary(in: workbook).contains("With your `makeAppendEntries(for:)`") == (other == "bug()"))
+  }
+
+  @Test(arguments: ["mine()", "advanceCommitIndex(); return mine()"])
+  func `a step that fails for want of a call gets only that call`(_ body: String) async throws {
+    let workbook: TestWorkbook = try makeReplicationWorkbook(
+      through: "4.6", bodies: ["propose": body, "advanceCommitIndex": "commit()"])
+    defer { workbook.remove() }
+    let grader: FakeEvaluator = evaluator(failing: "4.6") { code in
+      code.contains("mine()") && !code.contains("defer { advanceCommitIndex() }")
+    }
+    #expect(await workbook.run("reset 4.6 --catch-up", with: grader) == 0)
+    #expect(
+      summary(in: workbook).hasPrefix(
+        "The code for every step through 4.6 passes. 4.2: Kept your `propose(_:)`, and added a "
+          + "call to `advanceCommitIndex()` for 4.6. Your "))
+  }
+
+  @Test func `a function that fails even with the call is replaced`() async throws {
+    let workbook: TestWorkbook = try makeReplicationWorkbook(
+      through: "4.5", bodies: ["propose": "bug()", "receive": "mine()"])
+    defer { workbook.remove() }
+    let grader: FakeEvaluator = evaluator(failing: "4.6") { $0.contains(/bug\(\)|todo\("4\.6/) }
+    #expect(await workbook.run("reset 4.6 --catch-up", with: grader) == 0)
+    #expect(
+      summary(in: workbook).contains(
+        "4.2: With your version, step 4.6 was unfinished. 4.5: Kept your `receive(_:from:to:)`, "
+          + "and added a call to `advanceCommitIndex()` for 4.6. Replaced `propose(_:)` (4.2). "))
+  }
+
+  @Test func `an optional step replaces only the functions that it can't do without`() async throws
+  {
+    let workbook: TestWorkbook = try makeReplicationWorkbook(
+      through: "4.10", bodies: ["propose": "slow()", "receive": "mine()"])
+    defer { workbook.remove() }
+    let grader: FakeEvaluator = evaluator(failing: "4.11") { $0.contains("slow()") }
+    #expect(await workbook.run("reset 4.11 --catch-up", with: grader) == 0)
+    #expect(
+      summary(in: workbook).contains(
+        "4.2: The solution for 4.11 extends `propose(_:)`. Replaced `propose(_:)` (4.2). "))
   }
 
   @Test func `a function keeps the work of the later steps that are written`() async throws {
