@@ -112,9 +112,7 @@ struct ChapterDiff {
     func rest(of path: String) -> [String] {
       Self.outline(of: path, among: files, solution).lines(omitting: shownKeys)
     }
-    self.added = added.map { name, source in
-      (name, unbalanced.isEmpty ? rest(of: name) : source.lines)
-    }
+    self.added = added.map { ($0.name, unbalanced.isEmpty ? rest(of: $0.name) : $0.source.lines) }
     let solutionOutline = solution.replacingBodies { [$0.indent + Self.placeholder($0)] }
     elsewhere = LineDiff(
       ignoringCommentsFrom: rest(of: chapter.statePath),

@@ -130,7 +130,7 @@ import Testing
     workbook.output.text.collapsingWhitespace
   }
 
-  /// Returns a workbook with chapter 4's solution as of a step, and other bodies for some functions.
+  /// Returns a workbook with chapter 4's solution as of a step, except for some bodies.
   private func makeReplicationWorkbook(through step: String, bodies: [String: String]) throws
     -> TestWorkbook
   {
@@ -196,7 +196,7 @@ import Testing
   @Test func `an optional step replaces only the functions that it can't do without`() async throws
   {
     let workbook: TestWorkbook = try makeReplicationWorkbook(
-      through: "4.10", bodies: ["propose": "slow()", "receive": "mine()"])
+      through: "4.10", bodies: ["propose": "slow()", "receive": "mine(); advanceCommitIndex()"])
     defer { workbook.remove() }
     let grader: FakeEvaluator = evaluator(failing: "4.11") { $0.contains("slow()") }
     #expect(await workbook.run("reset 4.11 --catch-up", with: grader) == 0)
