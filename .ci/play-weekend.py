@@ -1,7 +1,8 @@
 """Plays a learner's actions in a terminal, and compares each screen with its transcript.
 
 Run it from the root of a built clone. In a transcript, `----` ends a group of actions, and the rows
-of the screen follow, each after a `|`. The edits in a group are saved together.
+of the screen follow, each after a `|`. The edits in a group are saved together. The time in a
+backup's name is masked.
 
     window COLUMNS ROWS        Open a terminal of this size. The first one is 80 by 24.
     write STEP...              Write the solution's code for these steps.
@@ -16,6 +17,7 @@ from __future__ import annotations
 import argparse
 import difflib
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -26,6 +28,7 @@ from pathlib import Path
 from pseudo_terminal import PROMPT, Terminal
 
 FOOTER = "h for a hint, q to quit."
+TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d")
 TAKE_STEP = Path(__file__).resolve().with_name("take-step.py")
 
 
@@ -98,7 +101,8 @@ def play(transcript: str, learner: Learner) -> str:
         lines.append(line)
         if line == "----":
             learner.save()
-            lines += [f"| {row}".rstrip() for row in learner.terminal.screen.text.rstrip().split("\n")]
+            screen = TIMESTAMP.sub("YYYY-MM-DDThh-mm-ss", learner.terminal.screen.text)
+            lines += [f"| {row}".rstrip() for row in screen.rstrip().split("\n")]
         elif line and not line.startswith("#"):
             learner.act(line)
     return "\n".join(lines) + "\n"
