@@ -165,14 +165,16 @@ struct WatchLayout {
     }
   }
 
-  /// Returns the end of the last puzzle above the advice, or nil if there's no puzzle or no room.
+  /// Returns a solved puzzle, with the advice if that fits too, or nil if there's none or no room.
   private func withSolvedPuzzles(of scoreboard: ChapterScoreboard, fitting fits: ([String]) -> Bool)
     -> [String]?
   {
     guard let solved = scoreboard.solvedPuzzles else { return nil }
-    let ending: [String] = scoreboard.nextSteps
-    let lines: [String] = shortened(solved) { fits($0 + ending) } + ending
-    return fits(lines) ? lines : nil
+    for ending in [scoreboard.nextSteps, []] {
+      let lines: [String] = shortened(solved) { fits($0 + ending) } + ending
+      if fits(lines) { return lines }
+    }
+    return nil
   }
 
   private func spaced(_ scoreboard: ChapterScoreboard) -> [String] {

@@ -10,7 +10,6 @@ package struct PuzzleScreen {
     var firstRemark: Int = 0
     var firstRow: Int = 0
     var hasTable: Bool = true
-    var hasLesson: Bool = true
   }
 
   private static let indent: Int = 4
@@ -62,8 +61,6 @@ package struct PuzzleScreen {
       } else if extent.hasTable, report.puzzles[shown].isSolved {
         // Once a puzzle is solved, its lesson matters more than its moves.
         extent.hasTable = false
-      } else if extent.hasLesson {
-        extent.hasLesson = false
       } else {
         break
       }
@@ -77,19 +74,27 @@ package struct PuzzleScreen {
     if extent.hasOtherPuzzles {
       lines += report.puzzles.indices.filter { $0 != shown }.flatMap(summary)
     }
+    guard extent.hasTable else {
+      return lines + outcome(ofPuzzle: shown) + lesson(of: puzzle)
+        + (result.isFailure ? directions : [])
+    }
     lines += wrapped("Puzzle \(shown + 1): \(puzzle.flaw)")
-    if !rows.isEmpty, extent.hasTable {
+    if !rows.isEmpty {
       lines += PuzzleTable(rows, style: style)
         .lines(firstRow: extent.firstRow, firstRemark: extent.firstRemark)
       if extent.hasLegend { lines += wrapped(PuzzleTable.legend).map(style.dim) }
     }
     if puzzle.isSolved {
       lines += marked("Solved. \(puzzle.progress)") + wrapped(puzzle.ownServers.description)
-      if extent.hasLesson { lines += lesson(of: puzzle) }
+      lines += lesson(of: puzzle)
     } else {
       lines += wrapped(puzzle.progress)
     }
     return lines + directions
+  }
+
+  private func outcome(ofPuzzle index: Int) -> [String] {
+    marked("Puzzle \(index + 1) is solved. \(report.puzzles[index].ownServers)")
   }
 
   private func lesson(of puzzle: PuzzleReport.Puzzle) -> [String] {
@@ -101,8 +106,7 @@ package struct PuzzleScreen {
     let puzzle: PuzzleReport.Puzzle = report.puzzles[index]
     if puzzle.isSolved {
       // Moves can be pasted in all at once, so that a puzzle is never the one that's shown.
-      return marked("Puzzle \(index + 1) is solved. \(puzzle.ownServers)")
-        + (report.currentIndex == nil ? lesson(of: puzzle) : [])
+      return outcome(ofPuzzle: index) + (report.currentIndex == nil ? lesson(of: puzzle) : [])
     }
     guard !puzzle.rows.isEmpty else { return [] }
     let check = Suggestion("check \(puzzle.ruleID)", "see it")
