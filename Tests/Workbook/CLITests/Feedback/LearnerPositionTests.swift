@@ -24,7 +24,7 @@ import Testing
     var optional: Step { chapter.steps.filter(\.isOptional)[0] }
     var firstRequired: Step { chapter.requiredSteps[0] }
     var secondRequired: Step { chapter.requiredSteps[1] }
-    var lastRequired: Step { chapter.requiredSteps[chapter.requiredSteps.count - 1] }
+    var lastRequired: Step { chapter.prerequisiteSteps[chapter.prerequisiteSteps.count - 1] }
 
     init(_ chapter: Chapter, at stage: Stage, savedAt: Duration) {
       self.chapter = chapter
