@@ -72,6 +72,30 @@ extension StepResultTests {
     #expect(result.violation?.summary.hasPrefix("middle() never returned") == true)
   }
 
+  @Test(arguments: [10, 12])
+  func `a loop is named even if a stop at its callee's entry or exit hides its frame`(line: Int) {
+    let result: StepResult = stop(at: [line, 3], loop: "while isBusy")
+    #expect(result.violation?.summary.hasPrefix("middle() never returned") == true)
+    #expect(result.location?.stack.map(\.position.line) == [3, 7, line])
+  }
+
+  @Test(arguments: [("", "middle()"), ("public ", "inner()")])
+  func `a hidden loop is assumed only if the grader can't have made the call`(
+    access: String, culprit: String
+  ) {
+    let code: String = """
+      actor State {
+        public func middle() { while isBusy { inner() } }
+        \(access)func inner() {}
+      }
+      """
+    let result: StepResult = makeResult(
+      [checkingLine],
+      output: ExceededLimit.loop.marker + "\n  0   0x0000 f() + 1 in runner at /x/\(file):3:3",
+      exitStatus: .signaled(SIGTRAP), source: SourceFile(code))
+    #expect(result.violation?.summary.hasPrefix("\(culprit) never returned") == true)
+  }
+
   @Test func `a computed property with no line is on the stack too`() {
     let frame: String = "  1   0x0000 State.isBusy.getter + 118 in runner at /x/\(file)"
     let result: StepResult = stop(at: [6, 3], loop: "while isBusy", inside: [frame])
