@@ -226,6 +226,11 @@ import Testing
     try write(["longerLogPuzzle": "[]", "oldTermPuzzle": "[]"])
     let next: String = await nextHint()
     #expect(next.hasPrefix("4.12 Breaking Raft, puzzle 2: hint 1 of 3") && next.contains("longer"))
+
+    try workbook.write(solution.text + "}\n", to: chapter.statePath)
+    let guess: String = await nextHint()
+    #expect(guess.hasPrefix("Your moves can't be played, so this hint is for puzzle 1"))
+    #expect(guess.contains("check 4.12") && guess.contains("puzzle 1: hint 3 of 3"))
   }
 
   @Test(arguments: [
