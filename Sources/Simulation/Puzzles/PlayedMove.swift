@@ -7,10 +7,8 @@ package struct PlayedMove: Sendable {
   package enum Outcome: Equatable, Sendable {
     case won, rejected, alreadyLeader
     case appended(PuzzleWrite)
-    /// The write went to a server that isn't a leader.
-    case refused(PuzzleWrite)
     case replicated
-    /// The server can't replicate, because it isn't a leader.
+    /// The server can't accept a write or replicate, because it isn't a leader.
     case notLeader
     /// The peer's reply had a higher term.
     case steppedDown

@@ -72,7 +72,7 @@ package struct PuzzleCluster<Server: PuzzleServer>: Sendable {
   private mutating func write(to leader: ServerID) async -> PlayedMove.Outcome {
     let write = PuzzleWrite(position: writeCount)
     writeCount += 1
-    guard await isLeader(leader) else { return .refused(write) }
+    guard await isLeader(leader) else { return .notLeader }
     await self[leader].propose(write.command)
     return .appended(write)
   }

@@ -51,7 +51,7 @@ extension PuzzleGame {
     case .appended(let write):
       return "\(server) appends \(write) to its own log, and the client waits for a quorum."
     case .replicated where move.hasEffect: return move.narrationOfReplication
-    case .replicated, .refused, .notLeader, .steppedDown: return remark(on: move) ?? ""
+    case .replicated, .notLeader, .steppedDown: return remark(on: move) ?? ""
     }
   }
 
@@ -64,7 +64,7 @@ extension PuzzleGame {
     switch move.outcome {
     case .won, .appended: return nil
     case .alreadyLeader: return "\(move.server) is already the leader."
-    case .notLeader, .refused: return "\(move.server) isn't a leader, so nothing happens."
+    case .notLeader: return "\(move.server) isn't a leader, so nothing happens."
     case .steppedDown: return "\(move.peer) is in a higher term, so \(move.server) steps down."
     case .replicated: return move.loss == nil ? move.remarkOnReplication : nil
     case .rejected: return rejection(in: move) + "."

@@ -71,7 +71,7 @@ extension PlayedMove {
     case .steppedDown:
       let isDeposed: Bool = (before[peer]?.currentTerm ?? 0) > (before[server]?.currentTerm ?? 0)
       return isDeposed ? nil : "\(server) steps down without seeing a higher term"
-    case .alreadyLeader, .refused, .notLeader: return nil
+    case .alreadyLeader, .notLeader: return nil
     }
   }
 

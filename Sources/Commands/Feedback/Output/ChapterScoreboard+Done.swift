@@ -108,7 +108,7 @@ extension ChapterScoreboard {
   }
 
   /// Returns the command that grades a chapter or a step in the way that this one was graded.
-  private func grade(_ selection: String) -> WorkbookCommand {
+  func grade(_ selection: String) -> WorkbookCommand {
     style.watching == nil ? "check \(selection)" : "watch \(selection)"
   }
 }

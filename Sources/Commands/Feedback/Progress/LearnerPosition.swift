@@ -61,7 +61,7 @@ package struct LearnerPosition: Sendable {
 /// What to do next within one chapter.
 ///
 /// A compile error comes first, then a required step that fails, then an optional one that fails,
-/// and then a required step that isn't written.
+/// and then a required step that isn't written. An unsolved puzzle waits for the unwritten steps.
 package enum NextStep: Equatable, Sendable {
   /// The chapter can't be graded.
   case repair(ChapterProblem)
