@@ -61,6 +61,32 @@ import Testing
     return output.text.trimmingCharacters(in: .newlines).replacing(/swift:\d+/, with: "swift")
   }
 
+  private func addHints() throws {
+    let hints: URL = TestWorkbook.repositoryRoot.appending(path: chapter.hintsPath)
+    try workbook.write(String(contentsOf: hints, encoding: .utf8), to: chapter.hintsPath)
+  }
+
+  private func nextHint() async -> String {
+    let start: Int = workbook.output.text.count
+    #expect(await workbook.run("hint 4.12", in: context) == 0)
+    return String(workbook.output.text.dropFirst(start))
+  }
+
+  /// Returns what `watch 4.12` shows after a press of h.
+  private func watchedHint(after result: ChapterResult) throws -> String {
+    let latest: Locked<String> = Locked("")
+    let console = Console(
+      style: .plain, output: { text in latest.withLock { $0 = text } }, errors: { _ in })
+    let screen = WatchScreen(
+      try ChapterSelection("4.12"), context: CommandContext(root: workbook.url, console: console)
+    ) { true }
+    var state = ChapterState(chapter, result: result)
+    state.startedSteps = ["4.12"]
+    screen.show(.result(LearnerPosition([state])))
+    screen.showNextHint()
+    return latest.value
+  }
+
   @Test func `a solved puzzle stays on the screen until the next one has a move`() async throws {
     try write(["longerLogPuzzle": "[]", "oldTermPuzzle": "return []"])
     #expect(
@@ -210,13 +236,7 @@ import Testing
   }
 
   @Test func `a hint is only for the puzzle in hand`() async throws {
-    let hints: URL = TestWorkbook.repositoryRoot.appending(path: chapter.hintsPath)
-    try workbook.write(String(contentsOf: hints, encoding: .utf8), to: chapter.hintsPath)
-    func nextHint() async -> String {
-      let start: Int = workbook.output.text.count
-      #expect(await workbook.run("hint 4.12", in: context) == 0)
-      return String(workbook.output.text.dropFirst(start))
-    }
+    try addHints()
     try write(["anyLogPuzzle": "[.write(to: 1)]", "longerLogPuzzle": "[]", "oldTermPuzzle": "[]"])
     #expect(await nextHint().hasPrefix("4.12 Breaking Raft, puzzle 1: hint 1 of 3"))
     let second: String = await nextHint()
@@ -231,6 +251,34 @@ import Testing
     let guess: String = await nextHint()
     #expect(guess.hasPrefix("Your moves can't be played, so this hint is for puzzle 1"))
     #expect(guess.contains("check 4.12") && guess.contains("puzzle 1: hint 3 of 3"))
+  }
+
+  @Test(arguments: [
+    ("oldTermPuzzle", "[.elect(1, asking: 4)]", 3),
+    ("longerLogPuzzle", "[.replicate(from: 1, to: 1)]", 2),
+    ("longerLogPuzzle", "[.write(to: 1)].filter { _ in Bool.random() }", 2),
+    ("oldTermPuzzle", "fatalError()", 3),
+  ])
+  func `moves that can't be played get their own puzzle's hint`(
+    function: String, body: String, puzzle: Int
+  ) async throws {
+    try addHints()
+    try write([function: body])
+    let heading: String = "4.12 Breaking Raft, puzzle \(puzzle)"
+    let printed: String = await nextHint()
+    #expect(printed.hasPrefix("\(heading): hint 1 of 3"), "\(printed)")
+    let watched: String = try watchedHint(after: try await grade())
+    #expect(watched.hasPrefix("\(heading): hint 2 of 3"), "\(watched)")
+  }
+
+  @Test func `a hint says so if nothing shows which puzzle is in hand`() async throws {
+    try addHints()
+    try write(["oldTermPuzzle": #"todo("4.12 Breaking Raft")"#])
+    let note: String = "Your moves can't be played, so this hint is for puzzle 1"
+    let printed: String = await nextHint()
+    #expect(printed.hasPrefix(note), "\(printed)")
+    let watched: String = try watchedHint(after: try await grade())
+    #expect(watched.hasPrefix(note) && watched.contains("puzzle 1: hint 2 of 3"), "\(watched)")
   }
 
   @Test(arguments: [
