@@ -58,6 +58,12 @@ struct TestWorkbook {
     try text.write(to: file, atomically: true, encoding: .utf8)
   }
 
+  /// Copies a chapter's real hints, which a test's workbook otherwise lacks.
+  func copyHints(of chapter: Chapter) throws {
+    let hints: URL = Self.repositoryRoot.appending(path: chapter.hintsPath)
+    try write(String(contentsOf: hints, encoding: .utf8), to: chapter.hintsPath)
+  }
+
   func read(_ path: String) throws -> String {
     try String(contentsOf: url.appendingPathComponent(path), encoding: .utf8)
   }

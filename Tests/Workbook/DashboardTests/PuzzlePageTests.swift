@@ -46,8 +46,7 @@ import Testing
   init() throws {
     workbook = try TestWorkbook(commands: ClusterCommands.all, solutions: .current)
     chapter = try workbook.chapter(4)
-    let hints: URL = TestWorkbook.repositoryRoot.appending(path: chapter.hintsPath)
-    try workbook.write(String(contentsOf: hints, encoding: .utf8), to: chapter.hintsPath)
+    try workbook.copyHints(of: chapter)
     let step: Step = try #require(chapter.steps.last)
     page = PuzzlePage(hints: try workbook.context.proseHints(forPuzzlesOf: step))
   }

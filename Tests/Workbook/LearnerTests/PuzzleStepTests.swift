@@ -61,11 +61,6 @@ import Testing
     return output.text.trimmingCharacters(in: .newlines).replacing(/swift:\d+/, with: "swift")
   }
 
-  private func addHints() throws {
-    let hints: URL = TestWorkbook.repositoryRoot.appending(path: chapter.hintsPath)
-    try workbook.write(String(contentsOf: hints, encoding: .utf8), to: chapter.hintsPath)
-  }
-
   private func nextHint() async -> String {
     let start: Int = workbook.output.text.count
     #expect(await workbook.run("hint 4.12", in: context) == 0)
@@ -236,7 +231,7 @@ import Testing
   }
 
   @Test func `a hint is only for the puzzle in hand`() async throws {
-    try addHints()
+    try workbook.copyHints(of: chapter)
     try write(["anyLogPuzzle": "[.write(to: 1)]", "longerLogPuzzle": "[]", "oldTermPuzzle": "[]"])
     #expect(await nextHint().hasPrefix("4.12 Breaking Raft, puzzle 1: hint 1 of 3"))
     let second: String = await nextHint()
@@ -262,7 +257,7 @@ import Testing
   func `moves that can't be played get their own puzzle's hint`(
     function: String, body: String, puzzle: Int
   ) async throws {
-    try addHints()
+    try workbook.copyHints(of: chapter)
     try write([function: body])
     let heading: String = "4.12 Breaking Raft, puzzle \(puzzle)"
     let printed: String = await nextHint()
@@ -272,7 +267,7 @@ import Testing
   }
 
   @Test func `a hint says so if nothing shows which puzzle is in hand`() async throws {
-    try addHints()
+    try workbook.copyHints(of: chapter)
     try write(["oldTermPuzzle": #"todo("4.12 Breaking Raft")"#])
     let note: String = "Your moves can't be played, so this hint is for puzzle 1"
     let printed: String = await nextHint()

@@ -28,10 +28,7 @@ import Testing
   }
 
   private func copyHints(to workbook: TestWorkbook) throws {
-    for chapter in Curriculum.chapters {
-      let repository: CommandContext = workbook.context.withRoot(TestWorkbook.repositoryRoot)
-      try workbook.write(repository.read(chapter.hintsPath), to: chapter.hintsPath)
-    }
+    for chapter in Curriculum.chapters { try workbook.copyHints(of: chapter) }
   }
 
   @Test func `any change to the code starts a chapter, but a comment doesn't`() throws {

@@ -61,11 +61,7 @@ import Testing
   @Test func `hint picks a step on the current track`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    try workbook.write(
-      try String(
-        contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(
-          Curriculum.chapters[0].hintsPath),
-        encoding: .utf8), to: Curriculum.chapters[0].hintsPath)
+    try workbook.copyHints(of: Curriculum.chapters[0])
     try workbook.context.setTrack(.short)
     #expect(await workbook.run("hint 1") == 0)
     #expect(workbook.output.text.hasPrefix("1.6 Continuations: hint 1 of 3"))

@@ -63,8 +63,7 @@ import Testing
   @Test func `hint finds the first unimplemented step`() async throws {
     let workbook = try outdatedWorkbook()
     defer { workbook.remove() }
-    let hints = TestWorkbook.repositoryRoot.appendingPathComponent(tasks.hintsPath)
-    try workbook.write(try String(contentsOf: hints, encoding: .utf8), to: tasks.hintsPath)
+    try workbook.copyHints(of: tasks)
     #expect(await workbook.run("hint 1") == 0)
     #expect(workbook.output.text.hasPrefix("1.1 Sequential awaits: hint 1 of 3"))
   }
